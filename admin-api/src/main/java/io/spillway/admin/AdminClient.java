@@ -30,10 +30,10 @@ import io.spillway.cluster.api.name.NamespaceName;
 
 /** Calls the admin API of one appliance. It never retries, which is left to the user. */
 public final class AdminClient implements AutoCloseable {
-    private static final Duration CONNECT_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     /** Adding or probing a target takes about ten cloud requests, each of which may take minutes. */
-    private static final Duration PATIENCE = Duration.ofMinutes(15);
-    private static final int NONE = 0;
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMinutes(15);
+    private static final int NO_STATUS = 0;
 
     static {
         // Earlier releases close a connection after 30 idle seconds. The client closes first, so that no request races
@@ -81,7 +81,7 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private static HttpClient.Builder builder() {
-        return HttpClient.newBuilder().connectTimeout(CONNECT_PATIENCE).version(HttpClient.Version.HTTP_1_1);
+        return HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).version(HttpClient.Version.HTTP_1_1);
     }
 
     /** Creates a raw HTTP client, for callers that only forward requests. */
@@ -147,15 +147,15 @@ public final class AdminClient implements AutoCloseable {
     }
 
     public String post(String route, Object body) throws UnreachableException, RefusedException {
-        return send(posting(route, body));
+        return send(postRequest(route, body));
     }
 
     /** Sends a POST whose response is a download. Reading it fails if the connection breaks. The caller closes it. */
     public InputStream open(Call<InputStream> call) throws UnreachableException, RefusedException {
-        return send(posting(call.path(), call.fields()), BodyHandlers.ofInputStream());
+        return send(postRequest(call.path(), call.fields()), BodyHandlers.ofInputStream());
     }
 
-    private HttpRequest.Builder posting(String route, Object body) {
+    private HttpRequest.Builder postRequest(String route, Object body) {
         return request(route).header("Content-Type", "application/json").POST(BodyPublishers.ofString(write(body)));
     }
 
@@ -189,7 +189,7 @@ public final class AdminClient implements AutoCloseable {
 
     private HttpRequest.Builder request(String route) {
         String selector = namespace.isDefault() ? "" : (route.contains("?") ? "&" : "?") + "namespace=" + namespace;
-        HttpRequest.Builder request = HttpRequest.newBuilder(address.resolve(route + selector)).timeout(PATIENCE)
+        HttpRequest.Builder request = HttpRequest.newBuilder(address.resolve(route + selector)).timeout(REQUEST_TIMEOUT)
                 .header("Authorization", "Bearer " + token.reveal()).header("Accept", "application/json");
         headers.forEach(request::header);
         return request;
@@ -208,25 +208,25 @@ public final class AdminClient implements AutoCloseable {
             }
             throw new RefusedException(error(response), response.statusCode());
         } catch (HttpConnectTimeoutException e) {
-            throw gone(e);
+            throw unreachable(e);
         } catch (HttpTimeoutException e) {
-            throw new UnreachableException("no answer came from " + address + " within " + PATIENCE.toMinutes()
+            throw new UnreachableException("no answer came from " + address + " within " + REQUEST_TIMEOUT.toMinutes()
                     + " minutes; the request may still complete, so check before retrying", e);
         } catch (SSLException e) {
             throw new UnreachableException("no trusted connection to " + address + " (" + e.getMessage()
                     + "); name the file of its certificate with --certificate, or use http:// if it speaks no TLS", e);
         } catch (IOException e) {
             if ("http".equals(address.getScheme()) && String.valueOf(e.getMessage()).contains("received no bytes")) {
-                throw new UnreachableException(gone(e).getMessage() + ". If it runs with TLS, use https://", e);
+                throw new UnreachableException(unreachable(e).getMessage() + ". If it runs with TLS, use https://", e);
             }
-            throw gone(e);
+            throw unreachable(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new UnreachableException("interrupted while waiting for " + address, e);
         }
     }
 
-    private UnreachableException gone(IOException e) {
+    private UnreachableException unreachable(IOException e) {
         return new UnreachableException("no appliance answers at " + address + " (" + e
                 + "); start it with: spillway serve", e);
     }
@@ -251,7 +251,7 @@ public final class AdminClient implements AutoCloseable {
         private final int status;
 
         public RefusedException(String message) {
-            this(message, NONE);
+            this(message, NO_STATUS);
         }
 
         public RefusedException(String message, int status) {

@@ -17,12 +17,12 @@ public final class Main {
     /**
      * The system property with the ID of a process whose exit, even by a kill, also ends this one. The demo sets it.
      */
-    private static final String BOUND_TO = "spillway.bound-to";
+    private static final String PARENT_PID_PROPERTY = "spillway.bound-to";
 
     private Main() {}
 
     static void main(String[] arguments) {
-        Optional.ofNullable(System.getProperty(BOUND_TO)).map(Long::valueOf).ifPresent(Main::endWith);
+        Optional.ofNullable(System.getProperty(PARENT_PID_PROPERTY)).map(Long::valueOf).ifPresent(Main::exitWithProcess);
         PrintWriter out = new PrintWriter(
                 new PrintableWriter(new OutputStreamWriter(System.out, StandardCharsets.UTF_8)), true);
         PrintWriter err = new PrintWriter(
@@ -49,7 +49,7 @@ public final class Main {
     }
 
     /** Exits when the given process ends, or immediately if it has already ended. */
-    private static void endWith(long process) {
+    private static void exitWithProcess(long process) {
         Optional<ProcessHandle> running = ProcessHandle.of(process);
         if (running.isEmpty()) {
             System.exit(0);

@@ -54,16 +54,16 @@ final class Appliance implements AutoCloseable {
         // The appliance must not outlive the load generator.
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
         try {
-            return new Appliance(process, ready(process), data);
+            return new Appliance(process, awaitReady(process), data);
         } catch (IOException | InterruptedException e) {
             process.destroyForcibly();
             throw e;
         }
     }
 
-    private static Ready ready(Process process) throws IOException, InterruptedException {
+    private static Ready awaitReady(Process process) throws IOException, InterruptedException {
         CompletableFuture<Ready> endpoint = new CompletableFuture<>();
-        Thread.ofVirtual().name("appliance output").start(() -> follow(process, endpoint));
+        Thread.ofVirtual().name("appliance output").start(() -> readOutput(process, endpoint));
         try {
             return endpoint.get(180, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
@@ -71,7 +71,7 @@ final class Appliance implements AutoCloseable {
         }
     }
 
-    private static void follow(Process process, CompletableFuture<Ready> endpoint) {
+    private static void readOutput(Process process, CompletableFuture<Ready> endpoint) {
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = output.readLine(); line != null; line = output.readLine()) {
                 Matcher ready = READY.matcher(line);

@@ -43,7 +43,7 @@ import io.spillway.cluster.directory.container.BulkCommit;
  */
 record BulkBucket(Path file, ContainerRef ref) {
     private static final byte[] BYTES = "a few bytes only".getBytes(StandardCharsets.US_ASCII);
-    private static final int IN_A_MILLISECOND = 10;
+    private static final int WRITES_PER_MILLISECOND = 10;
 
     /** @param data the appliance's data directory */
     static BulkBucket in(Path data, String name) throws IOException {
@@ -60,8 +60,8 @@ record BulkBucket(Path file, ContainerRef ref) {
         RandomGenerator random = new SplittableRandom(1);
         Instant end = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         BulkCommit.write(file, LongStream.range(0, writes).boxed().flatMap(number -> {
-            Instant time = end.minusMillis((writes - number) / IN_A_MILLISECOND);
-            CommitObject commit = commit(number % objects, HexId.inOrderOfTime(time.toEpochMilli(), random));
+            Instant time = end.minusMillis((writes - number) / WRITES_PER_MILLISECOND);
+            CommitObject commit = commit(number % objects, HexId.timeOrdered(time.toEpochMilli(), random));
             return Stream.concat(Stream.of(commit), then.apply(commit)).map(command -> new Operation(
                     new OperationId(commit.version().value()), time, command));
         }).iterator());

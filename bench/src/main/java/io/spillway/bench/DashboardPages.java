@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import io.spillway.bench.Measurement.Figure;
 
 /** The time of each dashboard page over one large bucket with a policy, and the memory that the pages add to a restarted node. */
-record DashboardPages(Bed bed, long objects) implements Scenario {
+record DashboardPages(Testbed bed, long objects) implements Scenario {
     private static final String BUCKET = "many";
     private static final List<String> PAGES = List.of("/", "/?range=year", "/objects", "/objects/many",
             "/objects/many/object?key=object-0000000001", "/insights", "/usage", "/policies", "/editor", "/targets",
@@ -25,7 +25,7 @@ record DashboardPages(Bed bed, long objects) implements Scenario {
     private static final Duration SETTLE = Duration.ofSeconds(30);
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         bed.withFolder("pages", folder -> {
             Path data = folder.resolve("data");
             try (Appliance appliance = bed.start(data)) {
@@ -59,7 +59,7 @@ record DashboardPages(Bed bed, long objects) implements Scenario {
     private void fill(Appliance appliance, Path folder) throws IOException, InterruptedException {
         S3Load s3 = appliance.load(BUCKET);
         s3.createBucket();
-        Tier.of(bed.launcher(), appliance.data(), folder).planEverything(BUCKET);
+        TieringDriver.of(bed.launcher(), appliance.data(), folder).planEverything(BUCKET);
         Body body = new Body(64);
         Measurement puts = new Load("fill", 64, objects, Duration.ofMinutes(30), OptionalLong.empty())
                 .run(() -> s3.puts(body));

@@ -32,7 +32,7 @@ record DiskBaseline(Path folder) {
      * and XFS.
      */
     Load.Client copies(List<Path> files) throws IOException {
-        return inOwnFolder((own, number) -> forced(own.resolve(String.valueOf(number)), number, (_, file) -> {
+        return inOwnFolder((own, number) -> writeAndSync(own.resolve(String.valueOf(number)), number, (_, file) -> {
             try (FileChannel from = FileChannel.open(files.get(Math.toIntExact(number)))) {
                 long done = 0;
                 while (done < from.size()) {
@@ -64,13 +64,13 @@ record DiskBaseline(Path folder) {
 
     private interface Writing {
         /** Returns the number of bytes written. */
-        long into(Path own, long number) throws IOException;
+        long writeInto(Path own, long number) throws IOException;
     }
 
     private Load.Client client(Content content) throws IOException {
         return inOwnFolder((own, number) -> {
             Path temporary = own.resolve(number + ".part");
-            long length = forced(temporary, number, content);
+            long length = writeAndSync(temporary, number, content);
             Files.move(temporary, own.resolve(String.valueOf(number)), StandardCopyOption.ATOMIC_MOVE);
             try (FileChannel directory = FileChannel.open(own, StandardOpenOption.READ)) {
                 directory.force(true);
@@ -84,7 +84,7 @@ record DiskBaseline(Path folder) {
         return new Load.Client() {
             @Override
             public long run(long number) throws IOException {
-                return writing.into(own, number);
+                return writing.writeInto(own, number);
             }
 
             @Override
@@ -92,7 +92,7 @@ record DiskBaseline(Path folder) {
         };
     }
 
-    private static long forced(Path path, long number, Content content) throws IOException {
+    private static long writeAndSync(Path path, long number, Content content) throws IOException {
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             content.write(number, file);
             file.force(true);

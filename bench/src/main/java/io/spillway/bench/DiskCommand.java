@@ -30,7 +30,7 @@ final class DiskCommand implements Callable<Integer> {
             Body body = new Body(size.bytes());
             Load load = new Load("disk " + size, concurrency, count, Duration.ofSeconds(seconds),
                     OptionalLong.empty());
-            System.out.println(load.run(() -> new DiskBaseline(own).writes(body)).inWords());
+            System.out.println(load.run(() -> new DiskBaseline(own).writes(body)).describe());
         } finally {
             Folders.remove(own);
         }

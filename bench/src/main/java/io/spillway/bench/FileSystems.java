@@ -15,7 +15,7 @@ import java.util.Random;
 import io.spillway.bench.Measurement.Figure;
 
 /** The same file operations through three FUSE clients of one appliance, by turns. */
-record FileSystems(Bed bed, long files) implements Scenario {
+record FileSystems(Testbed bed, long files) implements Scenario {
     private static final int TURNS = 3;
     private static final int FOLDERS = 10;
     private static final int LARGE_MIB = 512;
@@ -25,7 +25,7 @@ record FileSystems(Bed bed, long files) implements Scenario {
     }
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         bed.withFolder("mount", folder -> {
             try (Appliance appliance = bed.start(folder.resolve("data"));
                     FuseClient ours = new FuseClient("spillway", bed.launcher(), appliance, folder);

@@ -51,7 +51,7 @@ final class Folders {
      * Gives the space of all but small files back and leaves every name. An ext4 without a journal looks at each inode
      * that was freed in the last minutes before it makes a file, so that removing many slows what is measured next.
      */
-    static void giveSpaceBack(Path folder) throws IOException {
+    static void truncateLargeFiles(Path folder) throws IOException {
         Files.walkFileTree(folder, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {

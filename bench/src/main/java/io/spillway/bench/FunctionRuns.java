@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 
 import io.spillway.bench.Measurement.Figure;
 /** The first call after a deployment, the overhead of a warm call, and the rate at which the tagger drains a backlog of events. */
-record FunctionRuns(Bed bed) implements Scenario {
+record FunctionRuns(Testbed bed) implements Scenario {
     private static final int TURNS = 7;
     private static final int EVENTS = 20_000;
     private static final Duration TURN = Duration.ofSeconds(1);
@@ -16,7 +16,7 @@ record FunctionRuns(Bed bed) implements Scenario {
     private static final String SUCCEEDED = "spillway_function_run_seconds_count{status=\"succeeded\"}";
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         bed.withFolder("functions", data -> {
             try (Appliance appliance = bed.start(data)) {
                 bed.warmUp(appliance);

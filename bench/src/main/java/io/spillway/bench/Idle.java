@@ -7,13 +7,13 @@ import java.util.List;
 import io.spillway.bench.Measurement.Figure;
 
 /** An appliance that nobody talks to: how soon it is ready, and its memory once it has settled. */
-record Idle(Bed bed) implements Scenario {
+record Idle(Testbed bed) implements Scenario {
     /** Long enough for what runs in the background to have run. */
     private static final Duration SETTLING = Duration.ofSeconds(15);
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
-        for (Bed each : List.of(bed, bed.small())) {
+    public void runRound(Report report) throws IOException, InterruptedException {
+        for (Testbed each : List.of(bed, bed.small())) {
             each.withFolder("idle", data -> {
                 long begin = System.nanoTime();
                 try (Appliance appliance = each.start(data)) {

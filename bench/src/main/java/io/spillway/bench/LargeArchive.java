@@ -9,27 +9,27 @@ import java.util.OptionalLong;
 import io.spillway.bench.Measurement.Figure;
 
 /** Tiers and recalls a batch in a bucket with many tiered objects, by turns with a new bucket. */
-record LargeArchive(Bed bed, long objects, long batch) implements Scenario {
+record LargeArchive(Testbed bed, long objects, long batch) implements Scenario {
     private static final String ARCHIVE = "archive";
     private static final int TURNS = 3;
     private static final Body BODY = new Body(16 << 10);
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         bed.withFolder("data", data -> bed.withFolder("tier", folder -> {
             try (Appliance node = bed.start(data)) {
                 node.load(ARCHIVE).createBucket();
             }
             BulkBucket.in(data, ARCHIVE).put(objects, 1);
-            try (Appliance node = Appliance.start(bed.launcher(), data, Tier.AT_ONCE)) {
-                Tier tier = Tier.of(bed.launcher(), data, folder);
-                tier.letMove(ARCHIVE);
+            try (Appliance node = Appliance.start(bed.launcher(), data, TieringDriver.NO_RELEASE_GRACE)) {
+                TieringDriver tier = TieringDriver.of(bed.launcher(), data, folder);
+                tier.allowMoves(ARCHIVE);
                 report.add(tierOut(node, ARCHIVE, objects));
                 // Turn 0 warms the node up.
                 for (int turn = 0; turn <= TURNS; turn++) {
                     String empty = "empty-" + turn;
                     node.load(empty).createBucket();
-                    tier.letMove(empty);
+                    tier.allowMoves(empty);
                     boolean archiveFirst = turn % 2 == 0;
                     List<Measurement> first = moveBatch(node, archiveFirst ? ARCHIVE : empty, turn);
                     List<Measurement> second = moveBatch(node, archiveFirst ? empty : ARCHIVE, turn);

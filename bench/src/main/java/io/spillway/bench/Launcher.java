@@ -30,7 +30,7 @@ record Launcher(Path script, String profile, String javaOptions) {
         return new Launcher(script, profile, javaOptions + " " + moreOptions);
     }
 
-    String inWords() {
+    String describe() {
         return "profile " + profile + (javaOptions.isEmpty() ? "" : " with `" + javaOptions + "`");
     }
 

@@ -48,24 +48,24 @@ final class LineMeter {
     }
 
     /** A program that moves the whole load, and returns what it used. */
-    void program(Row row, Work<ProcessUsage> work) throws IOException, InterruptedException {
+    void measureProgram(Row row, Work<ProcessUsage> work) throws IOException, InterruptedException {
         measure(row, () -> new Outcome(whole(), work.run()));
     }
 
     /** A command by which the nodes move the whole load. */
-    void command(Row row, List<Appliance> nodes, Work<?> work) throws IOException, InterruptedException {
-        reads(row, nodes, () -> {
+    void measureCommand(Row row, List<Appliance> nodes, Work<?> work) throws IOException, InterruptedException {
+        measureReads(row, nodes, () -> {
             var _ = work.run();
             return whole();
         });
     }
 
-    void reads(Row row, List<Appliance> nodes, Work<Read> work) throws IOException, InterruptedException {
+    void measureReads(Row row, List<Appliance> nodes, Work<Read> work) throws IOException, InterruptedException {
         Servers servers = Servers.of("Spillway", nodes);
         profile("start", nodes.getFirst(), row);
         measure(row, () -> {
             for (Appliance node : nodes) {
-                ProcessUsage.forgetPeak(node.pid());
+                ProcessUsage.resetPeak(node.pid());
             }
             ProcessUsage before = servers.usage();
             return new Outcome(work.run(), servers.usage().since(before));

@@ -55,12 +55,12 @@ record LineObjects(Workload kind, long count, Body body) {
     }
 
     /** Reads in order with one request at a time, each for at most {@code range} bytes, up to either limit. */
-    Read get(S3Load bucket, long range, long mostBytes, Duration time) throws IOException {
+    Read get(S3Load bucket, long range, long maxBytes, Duration time) throws IOException {
         long begun = System.nanoTime();
         Latencies firstBytes = new Latencies();
         long done = 0;
         try (S3Connection connection = new S3Connection(bucket.endpoint(), bucket.credentials())) {
-            while (done < Math.min(bytes(), mostBytes) && System.nanoTime() - begun < time.toNanos()) {
+            while (done < Math.min(bytes(), maxBytes) && System.nanoTime() - begun < time.toNanos()) {
                 long offset = done % body.size();
                 long length = Math.min(range, body.size() - offset);
                 bucket.get(connection, body, done / body.size(), offset, length, firstBytes);

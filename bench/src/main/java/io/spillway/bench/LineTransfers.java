@@ -18,13 +18,13 @@ import io.spillway.bench.cloud.B2Simulator;
 import io.spillway.bench.cloud.LongLine;
 
 /** Compares every kind of transfer with rclone across a simulated WAN. Each workload gets fresh servers. */
-record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone,
+record LineTransfers(Testbed bed, LineOptions options, Path minio, Path rclone,
         Optional<Path> profiler) implements Scenario {
     private static final List<String> TUNED = List.of("--transfers", "64", "--checkers", "64",
             "--multi-thread-streams", "12", "--s3-upload-concurrency", "12");
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         for (Workload kind : options.loads) {
             LineObjects objects = LineObjects.of(kind, options.size);
             bed.withFolder("line", folder -> {
@@ -80,11 +80,11 @@ record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone,
                     String blobs = ":azureblob:" + Azurite.CONTAINER + "/rclone";
                     bed.withFolder("upload", files -> {
                         objects.write(files);
-                        meter.program(Row.UPLOAD, () -> copy(azurite.rcloneRemote(far), files.toString(), blobs));
+                        meter.measureProgram(Row.UPLOAD, () -> copy(azurite.rcloneRemote(far), files.toString(), blobs));
                     });
                     download(azurite.rcloneRemote(far), blobs);
                 }
-                tiered(azurite.place(far, folder.resolve("credentials")));
+                tiered(azurite.targetOptions(far, folder.resolve("credentials")));
             }
         }
 
@@ -100,7 +100,7 @@ record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone,
                     bed.withFolder("upload", files -> {
                         String bucket = server.servers().newBucket();
                         objects.write(files);
-                        meter.program(Row.UPLOAD, () -> copy(remote, files.toString(), ":s3:" + bucket));
+                        meter.measureProgram(Row.UPLOAD, () -> copy(remote, files.toString(), ":s3:" + bucket));
                         objects.verify(new S3Load(near, key, bucket));
                     });
                 }
@@ -114,18 +114,18 @@ record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone,
                         "--credentials", keyFile));
                 if (wants(Row.IMPORT)) {
                     try (Appliance node = start(folder.resolve("import"))) {
-                        meter.command(Row.IMPORT, List.of(node), () -> bed.spillway(node, "import", "s3://source",
+                        meter.measureCommand(Row.IMPORT, List.of(node), () -> bed.spillway(node, "import", "s3://source",
                                 "copy", "--endpoint", far.toString(), "--credentials", keyFile, "--wait", "--yes"));
                         objects.verify(node.load("copy"));
                     }
                 }
             }
-            Folders.giveSpaceBack(folder);
+            Folders.truncateLargeFiles(folder);
         }
 
         private void download(Map<String, String> remote, String from) throws IOException, InterruptedException {
             bed.withFolder("download", files -> {
-                meter.program(Row.DOWNLOAD, () -> copy(remote, from, files.toString()));
+                meter.measureProgram(Row.DOWNLOAD, () -> copy(remote, from, files.toString()));
                 objects.verify(files);
             });
         }
@@ -154,7 +154,7 @@ record LineTransfers(Bed bed, LineOptions options, Path minio, Path rclone,
                 }
                 objects.put(sender.load("far"));
                 S3Load copy = sender.load("far").at(receiver.endpoint());
-                meter.command(row, List.of(first, second), () -> {
+                meter.measureCommand(row, List.of(first, second), () -> {
                     bed.spillway(sender, "site", "replicate", "--buckets", "far", "--yes");
                     copy.awaitAll(objects.count());
                     return copy;

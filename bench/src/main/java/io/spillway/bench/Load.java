@@ -58,34 +58,34 @@ record Load(String what, int clients, long count, Duration time, OptionalLong se
     }
 
     /** A client stops once it exceeds this many errors. */
-    private static final int MOST_ERRORS = 100;
+    private static final int MAX_ERRORS = 100;
 
-    private record Share(long operations, long bytes, long errors, Latencies latencies) {}
+    private record ClientResult(long operations, long bytes, long errors, Latencies latencies) {}
 
     Measurement run(Clients factory) throws IOException, InterruptedException {
         Optional<ProcessUsage> before = usage();
         if (serverPid.isPresent()) {
-            ProcessUsage.forgetPeak(serverPid.getAsLong());
+            ProcessUsage.resetPeak(serverPid.getAsLong());
         }
         AtomicLong next = new AtomicLong();
         long begin = System.nanoTime();
-        List<Share> shares = together(() -> share(factory, next, begin + time.toNanos()));
+        List<ClientResult> shares = runConcurrently(() -> runClient(factory, next, begin + time.toNanos()));
         double seconds = (System.nanoTime() - begin) / 1e9;
         Optional<ProcessUsage> used = usage().flatMap(now -> before.map(now::since));
         Latencies all = new Latencies();
         shares.forEach(share -> all.add(share.latencies()));
-        return new Measurement(what, shares.stream().mapToLong(Share::operations).sum(),
-                shares.stream().mapToLong(Share::bytes).sum(), seconds,
-                shares.stream().mapToLong(Share::errors).sum(), all, used);
+        return new Measurement(what, shares.stream().mapToLong(ClientResult::operations).sum(),
+                shares.stream().mapToLong(ClientResult::bytes).sum(), seconds,
+                shares.stream().mapToLong(ClientResult::errors).sum(), all, used);
     }
 
-    private Share share(Clients factory, AtomicLong next, long end) throws IOException, InterruptedException {
+    private ClientResult runClient(Clients factory, AtomicLong next, long end) throws IOException, InterruptedException {
         Latencies latencies = new Latencies();
         long operations = 0;
         long bytes = 0;
         long errors = 0;
         try (Client client = factory.open()) {
-            while (errors <= MOST_ERRORS) {
+            while (errors <= MAX_ERRORS) {
                 Thread.sleep(pause);
                 long start = System.nanoTime();
                 if (start - end >= 0) {
@@ -105,17 +105,17 @@ record Load(String what, int clients, long count, Duration time, OptionalLong se
                 }
             }
         }
-        return new Share(operations, bytes, errors, latencies);
+        return new ClientResult(operations, bytes, errors, latencies);
     }
 
-    private List<Share> together(Callable<Share> work) throws IOException, InterruptedException {
+    private List<ClientResult> runConcurrently(Callable<ClientResult> work) throws IOException, InterruptedException {
         try (ExecutorService threads = Executors.newFixedThreadPool(clients)) {
-            List<Future<Share>> running = new ArrayList<>();
+            List<Future<ClientResult>> running = new ArrayList<>();
             for (int client = 0; client < clients; client++) {
                 running.add(threads.submit(work));
             }
-            List<Share> shares = new ArrayList<>();
-            for (Future<Share> one : running) {
+            List<ClientResult> shares = new ArrayList<>();
+            for (Future<ClientResult> one : running) {
                 shares.add(one.get());
             }
             return shares;

@@ -53,7 +53,7 @@ final class LoadCommand implements Callable<Integer> {
             case LIST -> new Load("LIST", 1, 1, Duration.ofSeconds(seconds), server())
                     .run(() -> s3.listings(stored > 0 ? stored : count));
         };
-        System.out.println(done.inWords());
+        System.out.println(done.describe());
         return done.errors() == 0 ? 0 : 1;
     }
 

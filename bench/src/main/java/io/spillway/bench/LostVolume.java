@@ -18,24 +18,24 @@ import io.spillway.cluster.chunk.CachedPages;
  *
  * @param objects the number of small objects on the volume; a second run has the same bytes in large objects
  */
-record LostVolume(Bed bed, long objects) implements Scenario {
+record LostVolume(Testbed bed, long objects) implements Scenario {
     private static final Size SMALL = Size.parse("256KiB");
     private static final Size LARGE = Size.parse("4MiB");
     /** This matches a node's repair concurrency. */
-    private static final int COPIES_AT_ONCE = 16;
+    private static final int COPY_CONCURRENCY = 16;
     private static final int DRAINS = 4;
     /** After a drain. For a minute after many files were removed, ext4 without a journal is slow to make new ones. */
-    private static final Duration REST = Duration.ofSeconds(75);
-    private static final Duration LONGEST = Duration.ofMinutes(15);
+    private static final Duration PAUSE_AFTER_DRAIN = Duration.ofSeconds(75);
+    private static final Duration TIMEOUT = Duration.ofMinutes(15);
     private static final Pattern VOLUME = Pattern
             .compile("\"volume\" ?: ?\"([^\"]+)\", ?\"node\" ?: ?\"[^\"]+\", ?\"folder\" ?: ?\"([^\"]+)\"");
-    private static final Pattern WHOLE = Pattern.compile(
+    private static final Pattern REPAIR_COMPLETE = Pattern.compile(
             "\"running\" ?: ?false.*\"waiting\" ?: ?0,.*\"single\" ?: ?0,");
     /** Polling must not take CPU from the nodes. */
-    private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         round(SMALL, objects, report);
         round(LARGE, objects * SMALL.bytes() / LARGE.bytes(), report);
     }
@@ -50,7 +50,7 @@ record LostVolume(Bed bed, long objects) implements Scenario {
                     await(drained.folder() + " is not empty", () -> copies(drained).isEmpty());
                     nodes.spillway("services", "unlock", drained.id());
                 }
-                Thread.sleep(REST);
+                Thread.sleep(PAUSE_AFTER_DRAIN);
                 // The volume that was drained last is empty, and the two others have all objects.
                 Volume gone = volumes.get(DRAINS % 2);
                 List<Path> lost = copies(gone);
@@ -58,10 +58,10 @@ record LostVolume(Bed bed, long objects) implements Scenario {
                 Measurement repair = replace(nodes, volumes, gone, size, "anew after the loss of a volume", "lost",
                         "--yes");
                 await("replicas are still missing",
-                        () -> WHOLE.matcher(nodes.spillway("cluster", "status", "--json")).find());
+                        () -> REPAIR_COMPLETE.matcher(nodes.spillway("cluster", "status", "--json")).find());
                 Measurement after = copyPlainly(lost.subList(lost.size() / 2, lost.size()), size, folder);
-                System.out.println("before the repair, " + before.inWords() + "\nafter it, " + after.inWords());
-                report.add(repair, before.and(after));
+                System.out.println("before the repair, " + before.describe() + "\nafter it, " + after.describe());
+                report.add(repair, before.plus(after));
             }
         });
     }
@@ -70,7 +70,7 @@ record LostVolume(Bed bed, long objects) implements Scenario {
             throws IOException, InterruptedException {
         // Repair reads from the disk itself. Otherwise this would be as fast as the page cache happens to be full.
         files.forEach(CachedPages::drop);
-        return new Load("the plain disk copies files of " + size, COPIES_AT_ONCE, files.size(), LONGEST,
+        return new Load("the plain disk copies files of " + size, COPY_CONCURRENCY, files.size(), TIMEOUT,
                 OptionalLong.empty()).run(() -> new DiskBaseline(folder).copies(files));
     }
 
@@ -78,7 +78,7 @@ record LostVolume(Bed bed, long objects) implements Scenario {
     private static List<Volume> fill(Nodes nodes, Body body, long count) throws IOException, InterruptedException {
         S3Load s3 = nodes.first().appliance().load("lost");
         s3.createBucketAs("twice");
-        Measurement _ = new Load("fill", 16, count, LONGEST, OptionalLong.empty()).run(() -> s3.puts(body));
+        Measurement _ = new Load("fill", 16, count, TIMEOUT, OptionalLong.empty()).run(() -> s3.puts(body));
         return VOLUME.matcher(nodes.spillway("services", "--json")).results()
                 .map(found -> new Volume(found.group(1), Path.of(found.group(2)))).toList();
     }
@@ -94,12 +94,12 @@ record LostVolume(Bed bed, long objects) implements Scenario {
         long begun = System.nanoTime();
         for (long missing = needed; missing > 0; missing = all - count(others)) {
             long took = System.nanoTime() - begun;
-            if (took > LONGEST.toNanos()) {
-                throw new IOException("after %s, %d copies are missing".formatted(LONGEST, missing));
+            if (took > TIMEOUT.toNanos()) {
+                throw new IOException("after %s, %d copies are missing".formatted(TIMEOUT, missing));
             }
             // Each poll lists all files and costs CPU, so wait for half of the estimated remaining time.
             long half = Math.min(took, took * missing / Math.max(1, needed - missing) / 2);
-            TimeUnit.NANOSECONDS.sleep(Math.max(LOOK_EVERY.toNanos(), half));
+            TimeUnit.NANOSECONDS.sleep(Math.max(POLL_INTERVAL.toNanos(), half));
         }
         return new Measurement("copies of %s made %s".formatted(size, how), needed, needed * size.bytes(),
                 (System.nanoTime() - begun) / 1e9, 0, new Latencies(), Optional.empty());
@@ -124,12 +124,12 @@ record LostVolume(Bed bed, long objects) implements Scenario {
     }
 
     private static void await(String otherwise, Condition condition) throws IOException, InterruptedException {
-        long end = System.nanoTime() + LONGEST.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.holds()) {
             if (System.nanoTime() > end) {
-                throw new IOException("after %s, %s".formatted(LONGEST, otherwise));
+                throw new IOException("after %s, %s".formatted(TIMEOUT, otherwise));
             }
-            Thread.sleep(LOOK_EVERY);
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 }

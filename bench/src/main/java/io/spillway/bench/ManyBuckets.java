@@ -15,15 +15,15 @@ import io.spillway.cluster.directory.namespace.NamespaceFile;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Very many buckets of one account: how far usage lags behind writes, and whether busy buckets stay open while the others are walked. */
-record ManyBuckets(Bed bed, int buckets, Duration turn) implements Scenario {
+record ManyBuckets(Testbed bed, int buckets, Duration turn) implements Scenario {
     private static final int CLIENTS = 16;
     private static final int BUSY = 32;
     private static final int CREATED = 500;
-    private static final Duration LONGEST = Duration.ofHours(2);
+    private static final Duration TIMEOUT = Duration.ofHours(2);
     private static final Body BODY = new Body(1024);
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         bed.withFolder("data", data -> {
             try (Appliance appliance = bed.start(data)) {
                 appliance.load("empty").createBucket();
@@ -35,7 +35,7 @@ record ManyBuckets(Bed bed, int buckets, Duration turn) implements Scenario {
                 OptionalLong server = OptionalLong.of(appliance.pid());
                 long objects = bed.warmUp(appliance);
                 report.add(new Load("create the last of %,d buckets".formatted(buckets), CLIENTS,
-                        Math.min(CREATED, buckets), LONGEST, server)
+                        Math.min(CREATED, buckets), TIMEOUT, server)
                         .run(() -> s3.puts(new Body(0), Long::toString)));
                 Measurement spread = new Load("PUT into each bucket in turn", CLIENTS, Long.MAX_VALUE, turn, server)
                         .run(() -> s3.puts(BODY, number -> number % buckets + "/" + number));

@@ -146,19 +146,19 @@ final class MeasureCommand implements Callable<Integer> {
             System.err.println("The part soak needs --objects of at least " + Soak.MIN_FILES);
             return 2;
         }
-        Deadline.in(Duration.ofMinutes(minutes));
+        Deadline.exitAfter(Duration.ofMinutes(minutes));
         Files.createDirectories(work);
         Path folder = Files.createTempDirectory(work, "bench-");
         Report table = new Report();
         try {
-            Bed bed = new Bed(Launcher.normal(launcher, javaOptions), folder,
+            Testbed bed = new Testbed(Launcher.normal(launcher, javaOptions), folder,
                     Duration.ofSeconds(warmUp));
             List<String> notes = notes(bed);
             // All rounds of a part, then the next: the last one removes many files, which makes others slow to make.
             for (Part part : parts) {
                 for (int round = 1; round <= rounds; round++) {
                     System.out.println("round " + round + " of " + rounds + ": " + part);
-                    scenario(part, bed).round(table);
+                    scenario(part, bed).runRound(table);
                     // Write after each round, so that results survive a later failure.
                     write(table, notes);
                 }
@@ -170,7 +170,7 @@ final class MeasureCommand implements Callable<Integer> {
         return table.errors() == 0 ? 0 : 1;
     }
 
-    private Scenario scenario(Part part, Bed bed) {
+    private Scenario scenario(Part part, Testbed bed) {
         return switch (part) {
             case SIZES -> new Sizes(bed, Duration.ofSeconds(seconds));
             case EARLIER -> new EarlierBuild(bed, Launcher.normal(earlier.orElseThrow(), javaOptions));
@@ -180,7 +180,7 @@ final class MeasureCommand implements Callable<Integer> {
             case MANY -> new OneContainer(bed, objects.orElse(100_000L));
             case LARGE -> new LargeObject(bed, large);
             case IDLE -> new Idle(bed);
-            case USERS -> new BesideUsers(bed, moved.orElse(50_000L), Duration.ofSeconds(seconds));
+            case USERS -> new TieringUnderLoad(bed, moved.orElse(50_000L), Duration.ofSeconds(seconds));
             case LINE -> new LineTransfers(line.smallProfile ? bed.small() : bed, line, minio, rclone, tree.profiler);
             case TREE -> new TreeTransfers(line.smallProfile ? bed.small() : bed, tree, line, minio);
             case PROTECT -> new Protection(bed, line.shape(), minio, protectRows, protectObjects,
@@ -204,11 +204,11 @@ final class MeasureCommand implements Callable<Integer> {
         Files.writeString(Path.of(report + ".csv"), table.csv());
     }
 
-    private List<String> notes(Bed bed) throws IOException, InterruptedException {
+    private List<String> notes(Testbed bed) throws IOException, InterruptedException {
         List<String> version = bed.launcher().run(List.of("version")).lines().toList();
         return List.of(LocalDate.now(ZoneOffset.UTC) + ", commit " + label + ", " + String.join(", ", version),
-                Machine.inWords(work), "made by `" + command + "`, every round on fresh data directories",
-                "appliance in " + bed.launcher().inWords()
+                Machine.describe(work), "made by `" + command + "`, every round on fresh data directories",
+                "appliance in " + bed.launcher().describe()
                         + ", over loopback; rows that say -Xmx128m or small in profile small",
                 "every byte of every GET is compared with what was put");
     }
@@ -221,7 +221,7 @@ final class MeasureCommand implements Callable<Integer> {
         private Deadline() {}
 
         /** Ends this process, and by its shutdown hooks those that it started, unless it has ended before. */
-        static void in(Duration time) {
+        static void exitAfter(Duration time) {
             Thread.ofPlatform().daemon().name("deadline").start(() -> {
                 try {
                     Thread.sleep(time);
@@ -240,7 +240,7 @@ final class MeasureCommand implements Callable<Integer> {
     private static final class Machine {
         private Machine() {}
 
-        static String inWords(Path disk) throws IOException {
+        static String describe(Path disk) throws IOException {
             return "%d cores (%s), %s of memory, Linux %s, %s on %s, Java %s".formatted(
                     Runtime.getRuntime().availableProcessors(), field(Path.of("/proc/cpuinfo"), "model name"),
                     field(Path.of("/proc/meminfo"), "MemTotal"), System.getProperty("os.version"),

@@ -22,12 +22,12 @@ record Measurement(String what, long operations, long bytes, double seconds, lon
     }
 
     /** Combines two measurements of the same load. */
-    Measurement and(Measurement other) {
+    Measurement plus(Measurement other) {
         Latencies both = new Latencies();
         both.add(latencies);
         both.add(other.latencies);
         return new Measurement(what, operations + other.operations, bytes + other.bytes, seconds + other.seconds,
-                errors + other.errors, both, server.flatMap(own -> other.server.map(own::and)));
+                errors + other.errors, both, server.flatMap(own -> other.server.map(own::plus)));
     }
 
     /** Returns all figures in the order of the report's columns. */
@@ -52,21 +52,21 @@ record Measurement(String what, long operations, long bytes, double seconds, lon
         return figures;
     }
 
-    String inWords() {
+    String describe() {
         StringBuilder words = new StringBuilder("%s: %,d in %.1f s".formatted(what, operations, seconds));
         figures().forEach(
-                figure -> words.append(", ").append(Figure.form(figure.value())).append(' ').append(figure.unit()));
+                figure -> words.append(", ").append(Figure.format(figure.value())).append(' ').append(figure.unit()));
         return words.toString();
     }
 
     /** One number that was measured. */
     record Figure(String what, String unit, double value) {
-        String inWords() {
-            return what + ": " + form(value) + " " + unit;
+        String describe() {
+            return what + ": " + format(value) + " " + unit;
         }
 
         /** Formats a value with a precision that suits its magnitude. */
-        static String form(double value) {
+        static String format(double value) {
             int decimals = value == Math.rint(value) || value >= 100
                     ? 0
                     : value >= 10 ? 1 : Math.abs(value) < 0.02 ? 4 : 2;

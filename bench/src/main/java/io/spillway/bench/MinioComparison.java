@@ -17,13 +17,13 @@ import io.spillway.bench.Measurement.Figure;
  * @param encrypted whether both sides encrypt every object with SSE-S3
  * @param time of each load
  */
-record MinioComparison(Bed bed, Path program, int nodes, Optional<String> policy, boolean encrypted,
+record MinioComparison(Testbed bed, Path program, int nodes, Optional<String> policy, boolean encrypted,
         Duration time) implements Scenario {
     private static final List<Workload> WORKLOADS = List.of(new Workload(Size.parse("4KiB"), 16),
             new Workload(Size.parse("1MiB"), 16), new Workload(Size.parse("64MiB"), 4));
     private static final int TURNS = 3;
     /** Ends a PUT load early, so that a round fits 45 GiB of disk. */
-    private static final long MOST_BYTES = 1L << 30;
+    private static final long MAX_BYTES = 1L << 30;
     /** The time that the other nodes need to mark a stopped node as down. */
     private static final Duration DETECTION = Duration.ofSeconds(10);
 
@@ -32,7 +32,7 @@ record MinioComparison(Bed bed, Path program, int nodes, Optional<String> policy
             String bucket = servers.newBucket();
             Body body = new Body(size.bytes());
             return new Stored(this, bucket, body,
-                    servers.run(new Load("PUT " + size, clients, MOST_BYTES / size.bytes(), time, OptionalLong.empty()),
+                    servers.run(new Load("PUT " + size, clients, MAX_BYTES / size.bytes(), time, OptionalLong.empty()),
                             bucket, s3 -> s3.puts(body)));
         }
     }
@@ -48,7 +48,7 @@ record MinioComparison(Bed bed, Path program, int nodes, Optional<String> policy
     private record Turn(Stored stored, Measurement get) {}
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         List<String> settings = new ArrayList<>(policy
                 .map(named -> List.of("storage-policies.measured=" + named, "storage-policy.default=measured"))
                 .orElse(List.of()));

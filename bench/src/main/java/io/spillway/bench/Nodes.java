@@ -51,7 +51,7 @@ final class Nodes implements AutoCloseable {
         settings.add("cluster.address=" + host + ":" + port);
         Optional<String> invitation = nodes.isEmpty()
                 ? Optional.empty()
-                : Optional.of(found(TOKEN, "cluster", "invite", "--json").group(1));
+                : Optional.of(runAndMatch(TOKEN, "cluster", "invite", "--json").group(1));
         nodes.add(new Node(Appliance.start(own, data, settings, invitation), port));
     }
 
@@ -74,7 +74,7 @@ final class Nodes implements AutoCloseable {
     }
 
     Node leader() throws IOException, InterruptedException {
-        int port = Integer.parseInt(found(LEADER, "cluster", "status", "--json").group(1));
+        int port = Integer.parseInt(runAndMatch(LEADER, "cluster", "status", "--json").group(1));
         return nodes.stream().filter(node -> node.port() == port).findFirst().orElseThrow();
     }
 
@@ -86,7 +86,7 @@ final class Nodes implements AutoCloseable {
     }
 
     /** Runs a command on the first node, and finds the pattern in its output. */
-    Matcher found(Pattern pattern, String... words) throws IOException, InterruptedException {
+    Matcher runAndMatch(Pattern pattern, String... words) throws IOException, InterruptedException {
         String answer = spillway(words);
         Matcher matcher = pattern.matcher(answer);
         if (!matcher.find()) {

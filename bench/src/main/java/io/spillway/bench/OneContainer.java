@@ -7,15 +7,15 @@ import java.util.OptionalLong;
 import io.spillway.bench.Measurement.Figure;
 
 /** Many small objects in one container: their PUT rate, a listing of all, a plan of a policy, and what is kept for each. */
-record OneContainer(Bed bed, long objects) implements Scenario {
+record OneContainer(Testbed bed, long objects) implements Scenario {
     private static final Size SIZE = Size.parse("4KiB");
     private static final String BUCKET = "many";
     private static final int CLIENTS = 16;
     private static final int LISTINGS = 3;
-    private static final Duration LONGEST = Duration.ofMinutes(5);
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         bed.withFolder("data", data -> {
             long stored;
             try (Appliance appliance = bed.start(data)) {
@@ -31,17 +31,17 @@ record OneContainer(Bed bed, long objects) implements Scenario {
         Body body = new Body(SIZE.bytes());
         OptionalLong pid = OptionalLong.of(appliance.pid());
         String many = "%,d objects in one container".formatted(objects);
-        Measurement puts = new Load("PUT " + SIZE + ", " + many, CLIENTS, objects, LONGEST, pid)
+        Measurement puts = new Load("PUT " + SIZE + ", " + many, CLIENTS, objects, TIMEOUT, pid)
                 .run(() -> s3.puts(body));
         report.add(puts);
-        report.add(new Load("LIST of " + many + ", by 1,000", 1, LISTINGS, LONGEST, pid)
+        report.add(new Load("LIST of " + many + ", by 1,000", 1, LISTINGS, TIMEOUT, pid)
                 .run(() -> s3.listings(puts.operations())));
-        bed.withFolder("tier", folder -> plan(Tier.of(bed.launcher(), appliance.data(), folder), puts, report));
+        bed.withFolder("tier", folder -> plan(TieringDriver.of(bed.launcher(), appliance.data(), folder), puts, report));
         return puts.operations();
     }
 
-    private static void plan(Tier tier, Measurement puts, Report report) throws IOException, InterruptedException {
-        Tier.Run run = tier.plan(BUCKET);
+    private static void plan(TieringDriver tier, Measurement puts, Report report) throws IOException, InterruptedException {
+        TieringDriver.Run run = tier.plan(BUCKET);
         if (run.due() != puts.operations()) {
             throw new IOException("the plan saw " + run.due() + " objects instead of " + puts.operations());
         }

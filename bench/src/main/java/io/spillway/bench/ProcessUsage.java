@@ -33,7 +33,7 @@ record ProcessUsage(double cpuSeconds, long residentBytes, long peakBytes) {
         ProcessUsage last = new ProcessUsage(0, 0, 0);
         while (!process.waitFor(Duration.ofMillis(50))) {
             try {
-                last = last.and(of(process.pid()).since(last));
+                last = last.plus(of(process.pid()).since(last));
             } catch (IOException _) {
                 // The process has just exited.
             }
@@ -47,13 +47,13 @@ record ProcessUsage(double cpuSeconds, long residentBytes, long peakBytes) {
     }
 
     /** Adds the usage of a later interval. */
-    ProcessUsage and(ProcessUsage other) {
+    ProcessUsage plus(ProcessUsage other) {
         return new ProcessUsage(cpuSeconds + other.cpuSeconds, other.residentBytes,
                 Math.max(peakBytes, other.peakBytes));
     }
 
     /** Sets the peak back to what is resident now, so that each measurement has a peak of its own. */
-    static void forgetPeak(long pid) throws IOException {
+    static void resetPeak(long pid) throws IOException {
         Files.writeString(Path.of("/proc", String.valueOf(pid), "clear_refs"), "5");
     }
 

@@ -12,16 +12,16 @@ import java.util.stream.Stream;
 import io.spillway.bench.Measurement.Figure;
 
 /** A running appliance with one bucket that a policy protects. */
-record ProtectedNode(Bed bed, Appliance appliance) implements AutoCloseable {
+record ProtectedNode(Testbed bed, Appliance appliance) implements AutoCloseable {
     static final String BUCKET = "safe";
     static final String TARGET = "cold";
-    static final Duration EVERY = Duration.ofSeconds(10);
+    static final Duration PROTECTION_INTERVAL = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(20);
 
     private static final double MIB = 1 << 20;
 
     /** Starts on a new data directory, whose bucket already has so many objects. */
-    static ProtectedNode with(Bed bed, Path data, long objects) throws IOException, InterruptedException {
+    static ProtectedNode with(Testbed bed, Path data, long objects) throws IOException, InterruptedException {
         try (Appliance empty = bed.start(data)) {
             empty.load(BUCKET).createBucket();
         }
@@ -38,7 +38,7 @@ record ProtectedNode(Bed bed, Appliance appliance) implements AutoCloseable {
         String added = bed.spillway(appliance,
                 Stream.concat(Stream.of("target", "add", TARGET, "--encryption", "on", "--json"), place.stream())
                         .toArray(String[]::new));
-        protect("target: %s, every: %ds, history: 7d".formatted(TARGET, EVERY.toSeconds()));
+        protect("target: %s, every: %ds, history: 7d".formatted(TARGET, PROTECTION_INTERVAL.toSeconds()));
         // Each status request counts the backlog, so poll rarely.
         awaitCurrent(Duration.ofSeconds(2));
         return field("recoveryKey", added);
@@ -80,10 +80,10 @@ record ProtectedNode(Bed bed, Appliance appliance) implements AutoCloseable {
     }
 
     /** Reports the peak since the last call, and what a full collection leaves now. */
-    void memory(String when, Report report) throws IOException, InterruptedException {
+    void reportMemory(String when, Report report) throws IOException, InterruptedException {
         report.add(new Figure("most RSS, " + when, "MiB", ProcessUsage.of(appliance.pid()).peakBytes() / MIB));
         report.add(new Figure("live heap, " + when, "MiB", appliance.liveHeap() / MIB));
-        ProcessUsage.forgetPeak(appliance.pid());
+        ProcessUsage.resetPeak(appliance.pid());
     }
 
     private String status() throws IOException {

@@ -29,7 +29,7 @@ import io.spillway.bench.cloud.LongLine;
  * @param sizes the object counts of the compared buckets
  * @param time the duration of the rows {@code POINT} and {@code ROUNDS}
  */
-record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List<Long> sizes,
+record Protection(Testbed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List<Long> sizes,
         Duration time) implements Scenario {
     private static final Body SMALL = new Body(4096);
     private static final Body MEDIUM = new Body(64 << 10);
@@ -40,14 +40,14 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
     private static final int OVERWRITTEN_KEYS = 10_000;
     private static final Duration TURN = Duration.ofSeconds(1);
     private static final Duration SAMPLE = Duration.ofMillis(200);
-    private static final Duration LONGEST = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     enum Row {
         POINT, PUT, ROUNDS, ROLLBACK, RESTORE
     }
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         if (!Collections.disjoint(rows, EnumSet.range(Row.ROUNDS, Row.RESTORE))) {
             for (long objects : sizes) {
                 withTarget(report, site -> site.ofSize(objects));
@@ -68,10 +68,10 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
             S3Load kept = node.s3();
             plain.createBucket();
             for (S3Load s3 : List.of(plain, kept)) {
-                complete(load("fill", CLIENTS, OVERWRITTEN_KEYS, LONGEST).run(() -> s3.puts(SMALL)));
+                requireNoErrors(load("fill", CLIENTS, OVERWRITTEN_KEYS, TIMEOUT).run(() -> s3.puts(SMALL)));
             }
             for (S3Load s3 : List.of(plain, kept)) {
-                complete(load("warm-up", CLIENTS, Long.MAX_VALUE, bed.warmUp().dividedBy(2))
+                requireNoErrors(load("warm-up", CLIENTS, Long.MAX_VALUE, bed.warmUp().dividedBy(2))
                         .run(() -> overwrites(s3, SMALL, OVERWRITTEN_KEYS)));
             }
             for (int repeat = 0; repeat < 2 * REPEATS - 1; repeat++) {
@@ -89,8 +89,8 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
     private static void byTurns(String kind, int clients, Load.Clients plain, Load.Clients kept, Report report)
             throws IOException, InterruptedException {
         String what = "PUT 4 KiB, %s, %d at once".formatted(kind, clients);
-        new ByTurns(new ByTurns.Side(load(what, clients, Long.MAX_VALUE, TURN), plain),
-                new ByTurns.Side(load(what + ", history", clients, Long.MAX_VALUE, TURN), kept)).run(2, report);
+        new AlternatingLoads(new AlternatingLoads.Side(load(what, clients, Long.MAX_VALUE, TURN), plain),
+                new AlternatingLoads.Side(load(what + ", history", clients, Long.MAX_VALUE, TURN), kept)).run(2, report);
     }
 
     private static Load load(String what, int clients, long count, Duration time) {
@@ -101,7 +101,7 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
         return s3.puts(body, _ -> "/" + S3Load.key(ThreadLocalRandom.current().nextLong(keys)));
     }
 
-    private static void complete(Measurement load) throws IOException {
+    private static void requireNoErrors(Measurement load) throws IOException {
         if (load.errors() > 0) {
             throw new IOException(load.what() + " failed; see the errors above");
         }
@@ -132,19 +132,19 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
     private final class Site {
         private final Path folder;
         private final LongLine line;
-        private final List<String> place;
+        private final List<String> targetOptions;
         private final Report report;
 
-        Site(Path folder, LongLine line, List<String> place, Report report) {
+        Site(Path folder, LongLine line, List<String> targetOptions, Report report) {
             this.folder = folder;
             this.line = line;
-            this.place = place;
+            this.targetOptions = targetOptions;
             this.report = report;
         }
 
         void recoveryPoint() throws IOException, InterruptedException {
             try (ProtectedNode node = ProtectedNode.with(bed, folder.resolve("data"), 0)) {
-                String _ = node.protectTo(place);
+                String _ = node.protectTo(targetOptions);
                 List<Double> ages = Collections.synchronizedList(new ArrayList<>());
                 long begin = System.nanoTime();
                 CompletableFuture<Void> sampled = CompletableFuture.runAsync(() -> {
@@ -170,7 +170,7 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
                     report.add(new Figure("age of the recovery point, p" + percent, "s",
                             ages.get(Math.ceilDiv(ages.size() * percent, 100) - 1)));
                 }
-                node.memory("at half the line's rate", report);
+                node.reportMemory("at half the line's rate", report);
             }
         }
 
@@ -181,11 +181,11 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
             try (ProtectedNode node = ProtectedNode.with(bed, data, objects)) {
                 // The first GET after a restore reads this one: it is not inline, so it has to come from a pack.
                 S3Load s3 = node.s3();
-                complete(load("last object", 1, 1, LONGEST).run(() -> s3.puts(MEDIUM, _ -> "/" + S3Load.key(objects))));
+                requireNoErrors(load("last object", 1, 1, TIMEOUT).run(() -> s3.puts(MEDIUM, _ -> "/" + S3Load.key(objects))));
                 long begin = System.nanoTime();
-                Files.writeString(key, node.protectTo(place));
+                Files.writeString(key, node.protectTo(targetOptions));
                 report.add(new Figure("first recovery point, " + of, "s", secondsSince(begin)));
-                node.memory("first recovery point, " + of, report);
+                node.reportMemory("first recovery point, " + of, report);
             }
             // Restarted, so that the larger first copy has not warmed it up more.
             try (ProtectedNode node = new ProtectedNode(bed, bed.start(data))) {
@@ -207,11 +207,11 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
             S3Load s3 = node.s3();
             String what = "round of %d changes, %s".formatted(CHANGES, of);
             // The first one loads classes and opens connections.
-            for (long round = -1; round < time.dividedBy(ProtectedNode.EVERY); round++) {
+            for (long round = -1; round < time.dividedBy(ProtectedNode.PROTECTION_INTERVAL); round++) {
                 ProcessUsage used = ProcessUsage.of(node.appliance().pid());
                 Map<String, Long> kinds = line.requestsByKind();
                 LongLine.Traffic before = line.traffic();
-                complete(load("changes", 1, CHANGES, LONGEST).run(() -> overwrites(s3, MEDIUM, objects)));
+                requireNoErrors(load("changes", 1, CHANGES, TIMEOUT).run(() -> overwrites(s3, MEDIUM, objects)));
                 while (line.traffic().requests() == before.requests()) {
                     Thread.sleep(5);
                 }
@@ -232,10 +232,10 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
                     }
                 }
             }
-            node.memory("rounds, " + of, report);
+            node.reportMemory("rounds, " + of, report);
             for (int round = 0; round < 2; round++) {
                 LongLine.Traffic before = line.traffic();
-                Thread.sleep(ProtectedNode.EVERY);
+                Thread.sleep(ProtectedNode.PROTECTION_INTERVAL);
                 report.add(
                         new Figure("idle round, " + of, "requests", (double) line.traffic().since(before).requests()));
             }
@@ -247,12 +247,12 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
             String what = "rollback of %,d among %s".formatted(changed, of);
             Instant intact = Instant.now().truncatedTo(ChronoUnit.MILLIS);
             Thread.sleep(SAMPLE);
-            complete(load("overwrites", 4 * CLIENTS, changed / 2, LONGEST)
+            requireNoErrors(load("overwrites", 4 * CLIENTS, changed / 2, TIMEOUT)
                     .run(() -> s3.puts(new Body(64), number -> "/" + S3Load.key(20 * number))));
-            complete(load("deletes", 4 * CLIENTS, changed / 2, LONGEST)
+            requireNoErrors(load("deletes", 4 * CLIENTS, changed / 2, TIMEOUT)
                     .run(() -> s3.deletes(number -> 20 * number + 10)));
             Instant damaged = Instant.now().truncatedTo(ChronoUnit.MILLIS);
-            ProcessUsage.forgetPeak(node.appliance().pid());
+            ProcessUsage.resetPeak(node.appliance().pid());
             for (Instant moment : List.of(intact, damaged, intact)) {
                 long begin = System.nanoTime();
                 String answer = bed.spillway(node.appliance(), "bucket", "rollback", ProtectedNode.BUCKET, "--to",
@@ -262,14 +262,14 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
                     throw new IOException("the " + what + " printed: " + answer);
                 }
             }
-            node.memory(what, report);
+            node.reportMemory(what, report);
         }
 
         private void restore(Path data, Path key, long objects, String of) throws IOException, InterruptedException {
             List<String> words = new ArrayList<>(List.of("backup", "restore", "--yes", "--from", ProtectedNode.TARGET,
                     "--recovery-key", key.toString(), "--master-key", folder.resolve("data/master.key").toString(),
                     "--data", data.toString()));
-            words.addAll(place);
+            words.addAll(targetOptions);
             long begin = System.nanoTime();
             Process restore = bed.launcher().command(words).inheritIO().start();
             Runtime.getRuntime().addShutdownHook(new Thread(restore::destroyForcibly));
@@ -282,7 +282,7 @@ record Protection(Bed bed, LongLine.Shape shape, Path minio, Set<Row> rows, List
             try (ProtectedNode node = new ProtectedNode(bed, bed.start(data))) {
                 node.s3().awaitObject(objects);
                 report.add(new Figure("restore to first GET, " + of, "s", secondsSince(begin)));
-                node.memory("restored node, " + of, report);
+                node.reportMemory("restored node, " + of, report);
             }
         }
     }

@@ -12,9 +12,9 @@ import io.spillway.bench.policy.PolicyPasses;
  * Measures full and incremental policy passes over a large bucket with a 64 MiB heap, and its cost estimate with a 256
  * MiB heap.
  */
-record RepeatedPass(Bed bed, long objects) implements Scenario {
+record RepeatedPass(Testbed bed, long objects) implements Scenario {
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         bed.withFolder("policy", folder -> {
             measure("passes", "-Xmx64m", folder, report);
             measure("bill", "-Xmx256m", folder, report);

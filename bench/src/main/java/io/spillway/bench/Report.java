@@ -34,8 +34,8 @@ final class Report {
     }
 
     void add(Measurement measurement) {
-        System.out.println(measurement.inWords());
-        measurement.figures().forEach(figure -> keep(loads, figure));
+        System.out.println(measurement.describe());
+        measurement.figures().forEach(figure -> addFigure(loads, figure));
     }
 
     /** Adds a load together with its raw disk baseline. */
@@ -43,13 +43,13 @@ final class Report {
         add(disk);
         add(measurement);
         Figure ratio = new Figure(measurement.what(), "of plain disk", measurement.perSecond() / disk.perSecond());
-        System.out.println(ratio.inWords());
-        keep(loads, ratio);
+        System.out.println(ratio.describe());
+        addFigure(loads, ratio);
     }
 
     void add(Figure figure) {
-        System.out.println(figure.inWords());
-        keep(others, figure);
+        System.out.println(figure.describe());
+        addFigure(others, figure);
     }
 
     /** The figures of one transfer across the long line. */
@@ -62,12 +62,12 @@ final class Report {
     }
 
     private static void addRow(Map<Subject, List<Double>> rows, List<Figure> figures) {
-        System.out.println(figures.stream().map(figure -> Figure.form(figure.value()) + " " + figure.unit())
+        System.out.println(figures.stream().map(figure -> Figure.format(figure.value()) + " " + figure.unit())
                 .collect(Collectors.joining(", ", figures.getFirst().what() + ": ", "")));
-        figures.forEach(figure -> keep(rows, figure));
+        figures.forEach(figure -> addFigure(rows, figure));
     }
 
-    private static void keep(Map<Subject, List<Double>> rows, Figure figure) {
+    private static void addFigure(Map<Subject, List<Double>> rows, Figure figure) {
         rows.computeIfAbsent(new Subject(figure.what(), figure.unit()), _ -> new ArrayList<>()).add(figure.value());
     }
 
@@ -99,7 +99,7 @@ final class Report {
         if (!others.isEmpty()) {
             text.append("\n| figure | rounds | |\n|---|---|---|\n");
             others.forEach((subject, values) -> text.append("| %s | %d | %s %s |\n".formatted(subject.what(),
-                    values.size(), middle(values), subject.unit())));
+                    values.size(), formatMedianAndRange(values), subject.unit())));
         }
         checks.forEach(check -> text.append("\n- ").append(check).append('\n'));
         return text.toString();
@@ -115,7 +115,7 @@ final class Report {
             List<List<Double>> row = columns.stream()
                     .map(unit -> cells.getOrDefault(new Subject(what, unit), List.of())).toList();
             text.append("| ").append(what).append(" | ").append(row.getFirst().size()).append(" |");
-            row.forEach(values -> text.append(' ').append(middle(values)).append(" |"));
+            row.forEach(values -> text.append(' ').append(formatMedianAndRange(values)).append(" |"));
             text.append('\n');
         }
         return text.toString();
@@ -135,7 +135,7 @@ final class Report {
         return text.toString();
     }
 
-    private static String middle(List<Double> values) {
+    private static String formatMedianAndRange(List<Double> values) {
         if (values.isEmpty()) {
             return "";
         }
@@ -144,7 +144,7 @@ final class Report {
         double least = sorted[0];
         double most = sorted[sorted.length - 1];
         return least == most
-                ? Figure.form(median)
-                : "%s (%s–%s)".formatted(Figure.form(median), Figure.form(least), Figure.form(most));
+                ? Figure.format(median)
+                : "%s (%s–%s)".formatted(Figure.format(median), Figure.format(least), Figure.format(most));
     }
 }

@@ -17,7 +17,7 @@ import io.spillway.cluster.api.digest.Digests;
 final class RequestSigner {
     private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'");
     private static final String REGION = "us-east-1";
-    private static final String OWN = "x-spillway-";
+    private static final String SPILLWAY_HEADER_PREFIX = "x-spillway-";
     private static final String SIGNED = "host;x-amz-content-sha256;x-amz-date";
 
     private final Credentials credentials;
@@ -38,7 +38,7 @@ final class RequestSigner {
      * @param more extra header lines with their line ends; a Spillway header is signed, and must be the only one
      */
     byte[] head(String method, String path, String query, long contentLength, String more) {
-        String own = more.startsWith(OWN) ? more.strip() : "";
+        String own = more.startsWith(SPILLWAY_HEADER_PREFIX) ? more.strip() : "";
         String signed = SIGNED + (own.isEmpty() ? "" : ";" + own.substring(0, own.indexOf(':')));
         String stamp = STAMP.format(ZonedDateTime.now(clock.withZone(ZoneOffset.UTC)));
         String canonical = method + "\n" + path + "\n" + query + "\nhost:" + host

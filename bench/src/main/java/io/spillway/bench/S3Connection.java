@@ -19,9 +19,9 @@ final class S3Connection implements AutoCloseable {
     /** A piece of a large body that stays in a nearby cache until it is compared: memory is shared with the server. */
     private static final int BUFFER = 128 << 10;
     /** Request bytes are gathered up to this size for one system call. */
-    private static final int AT_ONCE = 256 << 10;
+    private static final int WRITE_BATCH_BYTES = 256 << 10;
     /** Enough for the code and the message. */
-    private static final int MOST_OF_AN_ERROR = 500;
+    private static final int MAX_ERROR_BYTES = 500;
 
     private final InetSocketAddress address;
     private final Heads signer;
@@ -75,7 +75,7 @@ final class S3Connection implements AutoCloseable {
         long sent = 0;
         do {
             long gathered = 0;
-            while (sent < length && gathered < AT_ONCE) {
+            while (sent < length && gathered < WRITE_BATCH_BYTES) {
                 ByteBuffer piece = body.at(sent);
                 pieces.add(piece);
                 gathered += piece.remaining();
@@ -84,7 +84,7 @@ final class S3Connection implements AutoCloseable {
             send(socket, pieces);
             pieces.clear();
         } while (sent < length);
-        return answer(socket, (_, _) -> {});
+        return readResponse(socket, (_, _) -> {});
     }
 
     Answer post(String path, String query, String document, Sink sink) throws IOException {
@@ -92,7 +92,7 @@ final class S3Connection implements AutoCloseable {
         byte[] body = document.getBytes(StandardCharsets.UTF_8);
         byte[] head = signer.head("POST", path, query, body.length, "");
         send(socket, List.of(ByteBuffer.allocate(head.length + body.length).put(head).put(body).flip()));
-        return answer(socket, sink);
+        return readResponse(socket, sink);
     }
 
     private static void send(SocketChannel socket, List<ByteBuffer> pieces) throws IOException {
@@ -125,7 +125,7 @@ final class S3Connection implements AutoCloseable {
         while (head.hasRemaining()) {
             socket.write(head);
         }
-        return answer(socket, sink);
+        return readResponse(socket, sink);
     }
 
     private SocketChannel open() throws IOException {
@@ -139,11 +139,11 @@ final class S3Connection implements AutoCloseable {
         return socket;
     }
 
-    private Answer answer(SocketChannel socket, Sink sink) throws IOException {
+    private Answer readResponse(SocketChannel socket, Sink sink) throws IOException {
         String[] head = head(socket).split("\r\n", -1);
         int status = Integer.parseInt(head[0].split(" ", 3)[1]);
         if (status == 100) {
-            return answer(socket, sink);
+            return readResponse(socket, sink);
         }
         boolean success = status / 100 == 2;
         StringBuilder error = new StringBuilder();
@@ -162,13 +162,13 @@ final class S3Connection implements AutoCloseable {
     }
 
     private static String beginning(ByteBuffer piece) {
-        return StandardCharsets.UTF_8.decode(piece.slice(0, Math.min(piece.limit(), MOST_OF_AN_ERROR))).toString();
+        return StandardCharsets.UTF_8.decode(piece.slice(0, Math.min(piece.limit(), MAX_ERROR_BYTES))).toString();
     }
 
     /** Status line and headers, without the empty line; on return the buffer stands at the body. */
     private String head(SocketChannel socket) throws IOException {
         StringBuilder head = new StringBuilder(512);
-        for (String line = line(socket); !line.isEmpty(); line = line(socket)) {
+        for (String line = readLine(socket); !line.isEmpty(); line = readLine(socket)) {
             head.append(line).append("\r\n");
         }
         return head.toString();
@@ -200,17 +200,17 @@ final class S3Connection implements AutoCloseable {
     private long chunkedBody(SocketChannel socket, Sink sink) throws IOException {
         long offset = 0;
         while (true) {
-            long size = Long.parseLong(line(socket), 16);
+            long size = Long.parseLong(readLine(socket), 16);
             body(socket, offset, size, sink);
             offset += size;
-            line(socket);
+            readLine(socket);
             if (size == 0) {
                 return offset;
             }
         }
     }
 
-    private String line(SocketChannel socket) throws IOException {
+    private String readLine(SocketChannel socket) throws IOException {
         StringBuilder line = new StringBuilder();
         for (byte next = next(socket); next != '\n'; next = next(socket)) {
             if (next != '\r') {

@@ -103,7 +103,7 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
             if (at == 0) {
                 firstBytes.record(System.nanoTime() - asked);
             }
-            compared(body, object).accept(offset + at, piece);
+            verifyingSink(body, object).accept(offset + at, piece);
         };
         if (length == body.size()) {
             expect(200, length, connection.get(path(object), "", sink));
@@ -120,12 +120,12 @@ record S3Load(URI endpoint, Credentials credentials, String bucket) {
     Load.Client gets(S3Connection connection, Body body, long stored) {
         return client(connection, number -> {
             long object = number % stored;
-            expect(200, body.size(), connection.get(path(object), "", compared(body, object)));
+            expect(200, body.size(), connection.get(path(object), "", verifyingSink(body, object)));
             return body.size();
         });
     }
 
-    private S3Connection.Sink compared(Body body, long object) {
+    private S3Connection.Sink verifyingSink(Body body, long object) {
         return (offset, piece) -> {
             if (!body.matches(object, offset, piece)) {
                 throw new IOException(path(object) + " was answered with other bytes near offset " + offset);

@@ -24,7 +24,7 @@ import io.spillway.bench.Measurement.Figure;
  *
  * @param puts of each size
  */
-record ScaleOut(Bed bed, long puts) implements Scenario {
+record ScaleOut(Testbed bed, long puts) implements Scenario {
     /** Divisible by every number of groups. */
     private static final int BUCKETS = 18;
     private static final Duration IDLE = Duration.ofSeconds(20);
@@ -34,7 +34,7 @@ record ScaleOut(Bed bed, long puts) implements Scenario {
     private static final List<String> UNITS = List.of("CPU ms", "TCP segments", "KiB to disk");
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         Map<String, Double> atThree = new HashMap<>();
         for (int count : List.of(3, 6, 9)) {
             Consumer<Figure> figures = figure -> {

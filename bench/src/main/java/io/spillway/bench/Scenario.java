@@ -4,5 +4,5 @@ import java.io.IOException;
 
 /** A benchmark that runs in rounds, each on fresh data directories. */
 interface Scenario {
-    void round(Report report) throws IOException, InterruptedException;
+    void runRound(Report report) throws IOException, InterruptedException;
 }

@@ -26,7 +26,7 @@ import io.spillway.bench.Measurement.Figure;
  * @param small the number of existing 4 KiB objects
  * @param large the number of existing 64 MiB objects
  */
-record SecondSite(Bed bed, long small, long large) implements Scenario {
+record SecondSite(Testbed bed, long small, long large) implements Scenario {
     private static final Size SMALL = Size.parse("4KiB");
     private static final Size LARGE = Size.parse("64MiB");
     /** With this pause, so many clients put about 500 objects a second. */
@@ -35,7 +35,7 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
     private static final int PROBES = 2;
     private static final long FIRST_PROBE = 1_000_000_000L;
     private static final Duration LAG = Duration.ofSeconds(60);
-    private static final Duration LONGEST = Duration.ofMinutes(20);
+    private static final Duration TIMEOUT = Duration.ofMinutes(20);
     private static final int CLIENTS = 8;
     private static final Pattern TOKEN = Pattern.compile("\"token\" ?: ?\"([^\"]+)\"");
 
@@ -43,7 +43,7 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
     private record Sites(Appliance first, Appliance second, Appliance alone, Path folder) {}
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         bed.withFolder("sites", folder -> {
             try (Appliance first = bed.start(folder.resolve("first"));
                     Appliance second = bed.start(folder.resolve("second"));
@@ -51,15 +51,15 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
                 Sites sites = new Sites(first, second, alone, folder);
                 bed.warmUp(first);
                 pair(bed, first, second, second.endpoint());
-                lag(sites, report);
-                seed(sites, "small", SMALL, small, report);
-                seed(sites, "large", LARGE, large, report);
-                lose(sites, report);
+                measureLag(sites, report);
+                measureInitialSync(sites, "small", SMALL, small, report);
+                measureInitialSync(sites, "large", LARGE, large, report);
+                measureFailover(sites, report);
             }
         });
     }
 
-    static void pair(Bed bed, Appliance first, Appliance second, URI endpoint)
+    static void pair(Testbed bed, Appliance first, Appliance second, URI endpoint)
             throws IOException, InterruptedException {
         Matcher token = TOKEN.matcher(bed.spillway(second, "site", "invite", "--json"));
         if (!token.find()) {
@@ -70,7 +70,7 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
     }
 
     /** How long after a PUT at the first site the object can be read at the second one, while others put too. */
-    private void lag(Sites sites, Report report) throws IOException, InterruptedException {
+    private void measureLag(Sites sites, Report report) throws IOException, InterruptedException {
         S3Load here = sites.first().load("lag");
         here.createBucket();
         bed.spillway(sites.first(), "site", "replicate", "--buckets", "lag");
@@ -89,12 +89,12 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
     }
 
     /** How long the second site takes to get a whole bucket, and others to copy it. */
-    private void seed(Sites sites, String bucket, Size size, long objects, Report report)
+    private void measureInitialSync(Sites sites, String bucket, Size size, long objects, Report report)
             throws IOException, InterruptedException {
         S3Load here = sites.first().load(bucket);
         here.createBucket();
         Body body = new Body(size.bytes());
-        Measurement put = new Load("to be copied", CLIENTS, objects, LONGEST, OptionalLong.empty())
+        Measurement put = new Load("to be copied", CLIENTS, objects, TIMEOUT, OptionalLong.empty())
                 .run(() -> here.puts(body));
         if (put.operations() != objects) {
             throw new IOException("only " + put.operations() + " objects were put");
@@ -121,7 +121,7 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
     }
 
     /** Measures the write outage after a kill, with promotion retried from the first moment. */
-    private void lose(Sites sites, Report report) throws IOException, InterruptedException {
+    private void measureFailover(Sites sites, Report report) throws IOException, InterruptedException {
         S3Load there = sites.first().load("lag").at(sites.second().endpoint());
         long killed = System.nanoTime();
         sites.first().kill();
@@ -130,12 +130,12 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
                 bed.spillway(sites.second(), "site", "promote", "--lost", "--yes");
                 break;
             } catch (IOException e) {
-                if (System.nanoTime() - killed > LONGEST.toNanos()) {
+                if (System.nanoTime() - killed > TIMEOUT.toNanos()) {
                     throw e;
                 }
             }
         }
-        Measurement _ = new Load("first write", 1, 1, LONGEST, OptionalLong.empty())
+        Measurement _ = new Load("first write", 1, 1, TIMEOUT, OptionalLong.empty())
                 .run(() -> there.puts(new Body(SMALL.bytes())));
         report.add(new Figure("from the kill of the first site to the first write at the second", "s",
                 (System.nanoTime() - killed) / 1e9));
@@ -147,7 +147,7 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
             @Override
             List<String> command(S3Load from, S3Load to, Path folder) {
                 return List.of("rclone", "copy", "from:" + from.bucket(), "to:" + to.bucket(), "--config", "/dev/null",
-                        "--transfers", AT_ONCE, "--checkers", AT_ONCE);
+                        "--transfers", CONCURRENCY, "--checkers", CONCURRENCY);
             }
 
             @Override
@@ -162,7 +162,7 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
             @Override
             List<String> command(S3Load from, S3Load to, Path folder) {
                 return List.of("mc", "--config-dir", folder.resolve("mc").toString(), "--quiet", "mirror",
-                        "--max-workers", AT_ONCE, "from/" + from.bucket(), "to/" + to.bucket());
+                        "--max-workers", CONCURRENCY, "from/" + from.bucket(), "to/" + to.bucket());
             }
 
             @Override
@@ -172,7 +172,7 @@ record SecondSite(Bed bed, long small, long large) implements Scenario {
             }
         };
 
-        private static final String AT_ONCE = "16";
+        private static final String CONCURRENCY = "16";
 
         private final String program;
 

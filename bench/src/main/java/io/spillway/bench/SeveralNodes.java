@@ -19,26 +19,26 @@ import io.spillway.bench.Nodes.Node;
  *
  * @param time of each load
  */
-record SeveralNodes(Bed bed, Duration time) implements Scenario {
+record SeveralNodes(Testbed bed, Duration time) implements Scenario {
     private static final Size SMALL = Size.parse("4KiB");
     private static final List<Cell> CELLS = List.of(new Cell(SMALL, 1), new Cell(SMALL, 16),
             new Cell(Size.parse("1MiB"), 16), new Cell(Size.parse("64MiB"), 4));
-    private static final long MOST_BYTES = 2L << 30;
+    private static final long MAX_BYTES = 2L << 30;
     /** By then a node has given back the memory that it needed to start. */
-    private static final Duration REST = Duration.ofSeconds(70);
+    private static final Duration SETTLE_TIME = Duration.ofSeconds(70);
 
     private record Cell(Size size, int clients) {
-        String inWords() {
+        String describe() {
             return "%s, %d client%s".formatted(size, clients, clients == 1 ? "" : "s");
         }
     }
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         bed.withFolder("nodes", folder -> {
             try (Appliance alone = bed.start(folder.resolve("alone"));
                     Nodes nodes = Nodes.start(bed.launcher(), folder)) {
-                TimeUnit.SECONDS.sleep(REST.toSeconds());
+                TimeUnit.SECONDS.sleep(SETTLE_TIME.toSeconds());
                 for (Node node : nodes.all()) {
                     report.add(new Figure("memory of one of three nodes at rest", "MiB",
                             ProcessUsage.of(node.appliance().pid()).residentBytes() / (double) (1 << 20)));
@@ -64,10 +64,10 @@ record SeveralNodes(Bed bed, Duration time) implements Scenario {
         s3.createBucket();
         Body body = new Body(cell.size().bytes());
         OptionalLong pid = OptionalLong.of(at.pid());
-        Measurement put = new Load("PUT %s: %s".formatted(cell.inWords(), where), cell.clients(),
-                MOST_BYTES / cell.size().bytes(), time, pid).run(() -> s3.puts(body));
+        Measurement put = new Load("PUT %s: %s".formatted(cell.describe(), where), cell.clients(),
+                MAX_BYTES / cell.size().bytes(), time, pid).run(() -> s3.puts(body));
         report.add(put);
-        report.add(new Load("GET %s: %s".formatted(cell.inWords(), where), cell.clients(), Long.MAX_VALUE, time, pid)
+        report.add(new Load("GET %s: %s".formatted(cell.describe(), where), cell.clients(), Long.MAX_VALUE, time, pid)
                 .run(() -> s3.gets(body, put.operations())));
     }
 

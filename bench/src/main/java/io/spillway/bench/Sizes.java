@@ -10,20 +10,20 @@ import java.util.OptionalLong;
  * Measures PUT and GET at three sizes. The raw disk baseline runs half before and half after each PUT load, so that
  * changes in disk speed affect both.
  */
-record Sizes(Bed bed, Duration time) implements Scenario {
+record Sizes(Testbed bed, Duration time) implements Scenario {
     static final List<Cell> CELLS = List.of(new Cell(Size.parse("4KiB"), 16),
             new Cell(Size.parse("1MiB"), 16), new Cell(Size.parse("64MiB"), 4));
     /** No load writes more, however long it may run, so that a small disk serves. */
-    private static final long MOST_BYTES = 4L << 30;
+    private static final long MAX_BYTES = 4L << 30;
 
     record Cell(Size size, int clients) {
-        String inWords() {
+        String describe() {
             return size + ", " + clients + " clients";
         }
     }
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         bed.withFolder("data", data -> {
             try (Appliance appliance = bed.start(data)) {
                 bed.warmUp(appliance);
@@ -41,19 +41,19 @@ record Sizes(Bed bed, Duration time) implements Scenario {
         s3.createBucket();
         Body body = new Body(cell.size().bytes());
         OptionalLong pid = OptionalLong.of(appliance.pid());
-        Load halfOfDisk = new Load("plain disk " + cell.inWords(), cell.clients(), most(cell) / 2, time.dividedBy(2),
+        Load halfOfDisk = new Load("plain disk " + cell.describe(), cell.clients(), maxObjects(cell) / 2, time.dividedBy(2),
                 OptionalLong.empty());
 
         Measurement before = halfOfDisk.run(() -> new DiskBaseline(disk).writes(body));
-        Measurement put = new Load("PUT " + cell.inWords(), cell.clients(), most(cell), time, pid)
+        Measurement put = new Load("PUT " + cell.describe(), cell.clients(), maxObjects(cell), time, pid)
                 .run(() -> s3.puts(body));
         Measurement after = halfOfDisk.run(() -> new DiskBaseline(disk).writes(body));
-        report.add(put, before.and(after));
-        report.add(new Load("GET " + cell.inWords(), cell.clients(), Long.MAX_VALUE, time, pid)
+        report.add(put, before.plus(after));
+        report.add(new Load("GET " + cell.describe(), cell.clients(), Long.MAX_VALUE, time, pid)
                 .run(() -> s3.gets(body, put.operations())));
     }
 
-    private static long most(Cell cell) {
-        return MOST_BYTES / cell.size().bytes();
+    private static long maxObjects(Cell cell) {
+        return MAX_BYTES / cell.size().bytes();
     }
 }

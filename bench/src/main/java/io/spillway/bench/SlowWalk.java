@@ -10,12 +10,12 @@ import io.spillway.bench.Measurement.Figure;
  * Times the plan of an import, which walks the tree once, as if the tree were on NFS: strace delays each of the node's
  * calls that opens, lists or examines a file.
  */
-record SlowWalk(Bed bed, Path tree) implements Scenario {
+record SlowWalk(Testbed bed, Path tree) implements Scenario {
     private static final String CALLS = "%file,getdents64";
     private static final int DELAY_MICROSECONDS = 1000;
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         bed.withFolder("data", data -> {
             try (Appliance node = bed.start(data)) {
                 report.add(new Figure("walk of " + tree, "s", timePlan(node)));

@@ -9,13 +9,13 @@ import java.util.Map;
 import io.spillway.bench.Measurement.Figure;
 
 /** Runs a {@link SoakYear} with a tenth of the files and with all, and judges growth and time per file. */
-record Soak(Bed bed, long files) implements Scenario {
+record Soak(Testbed bed, long files) implements Scenario {
     /** With fewer, the clients' bytes outweigh those of the files. */
     static final long MIN_FILES = 30_000;
     private static final double MAX_SLOWDOWN = 1.3;
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         List<Map<String, Double>> times = new ArrayList<>();
         for (long count : List.of(files / 10, files)) {
             bed.withFolder("soak", folder -> times.add(year(folder, count, report)));
@@ -29,7 +29,7 @@ record Soak(Bed bed, long files) implements Scenario {
                     micros / tenth.getOrDefault(stage, 0.0));
             report.add(ratio);
             if (stage.equals(SoakYear.TOTAL) || stage.equals(SoakYear.CPU)) {
-                report.check(ratio.inWords() + ", at most " + MAX_SLOWDOWN, ratio.value() <= MAX_SLOWDOWN);
+                report.check(ratio.describe() + ", at most " + MAX_SLOWDOWN, ratio.value() <= MAX_SLOWDOWN);
             }
         });
     }
@@ -41,7 +41,7 @@ record Soak(Bed bed, long files) implements Scenario {
             SoakYear year = new SoakYear(node, Math.ceilDiv(count, SoakYear.MONTHS));
             year.run();
             year.samples().forEach((gauge, months) -> report.check(
-                    name + gauge + " levels off: " + months.stream().map(Figure::form).toList(),
+                    name + gauge + " levels off: " + months.stream().map(Figure::format).toList(),
                     gauge.levelsOff(months)));
             year.microsPerFile().forEach((stage, micros) -> report.add(new Figure(name + stage, "us/file", micros)));
             return year.microsPerFile();

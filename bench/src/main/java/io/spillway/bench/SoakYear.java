@@ -213,7 +213,7 @@ final class SoakYear {
         for (SoakGauge gauge : SoakGauge.values()) {
             double value = gauge.sample(node, liveObjects() * BODY.size());
             samples.computeIfAbsent(gauge, _ -> new ArrayList<>()).add(value);
-            line.add(gauge + " " + Figure.form(value));
+            line.add(gauge + " " + Figure.format(value));
         }
         System.out.println(line);
     }

@@ -14,7 +14,7 @@ import io.spillway.bench.LineOptions.Row;
  *
  * @param place the options that tell {@code target add} where the target is
  */
-record TieredRows(Bed bed, LineOptions options, LineObjects objects, LineMeter meter, Appliance node,
+record TieredRows(Testbed bed, LineOptions options, LineObjects objects, LineMeter meter, Appliance node,
         List<String> place, boolean hasCache) {
     /** The bucket that {@link FuseClient} mounts. */
     private static final String BUCKET = "spillway";
@@ -28,12 +28,12 @@ record TieredRows(Bed bed, LineOptions options, LineObjects objects, LineMeter m
         if (wants(Row.LOCAL) || wants(Row.REPEAT)) {
             readTwice(Row.LOCAL, bucket);
         }
-        Tier tier = Tier.of(bed.launcher(), node.data(), folder, prefixed("cold"));
-        tier.letMove(BUCKET);
+        TieringDriver tier = TieringDriver.of(bed.launcher(), node.data(), folder, prefixed("cold"));
+        tier.allowMoves(BUCKET);
         if (wants(Row.TIER)) {
-            meter.command(Row.TIER, List.of(node), () -> tier.runPolicy(BUCKET));
+            meter.measureCommand(Row.TIER, List.of(node), () -> tier.runPolicy(BUCKET));
         } else {
-            Tier.Run _ = tier.runPolicy(BUCKET);
+            TieringDriver.Run _ = tier.runPolicy(BUCKET);
         }
         requireAll("spillway_tier_released_objects_total");
         clients(bucket, folder);
@@ -50,7 +50,7 @@ record TieredRows(Bed bed, LineOptions options, LineObjects objects, LineMeter m
         }
         if (wants(Row.EVACUATE)) {
             // Moves out again what was recalled: the run is dated after the stay.
-            Tier.Run _ = tier.runPolicy(BUCKET);
+            TieringDriver.Run _ = tier.runPolicy(BUCKET);
             bed.spillway(node, Stream.concat(Stream.of("target", "add", "next"), prefixed("next").stream())
                     .toArray(String[]::new));
             command(Row.EVACUATE, "target", "evacuate", "cold", "--to", "next", "--wait", "--yes");
@@ -82,16 +82,16 @@ record TieredRows(Bed bed, LineOptions options, LineObjects objects, LineMeter m
 
     private void readTwice(Row row, S3Load bucket) throws IOException, InterruptedException {
         Read first = meter.acrossTheLine(() -> objects.get(bucket, WORKING_SET, WORKING_SET, readTime()));
-        meter.reads(row, List.of(node), () -> objects.get(bucket, WORKING_SET, first.bytes(), readTime()));
+        meter.measureReads(row, List.of(node), () -> objects.get(bucket, WORKING_SET, first.bytes(), readTime()));
     }
 
     private void cold(Row row, LineMeter.Work<Read> work) throws IOException, InterruptedException {
         clearCache();
-        meter.reads(row, List.of(node), work);
+        meter.measureReads(row, List.of(node), work);
     }
 
     private void command(Row row, String... words) throws IOException, InterruptedException {
-        meter.command(row, List.of(node), () -> bed.spillway(node, words));
+        meter.measureCommand(row, List.of(node), () -> bed.spillway(node, words));
     }
 
     /** Earlier builds have no disk cache. */

@@ -81,7 +81,7 @@ record TreeMeter(LongLine line, LongLine.Shape shape, TlsMinio cloud, TreeOption
         profile("start", node, row);
         Map<Counter, Double> counters = directoryCounters(node);
         counters.replaceAll((_, before) -> -before);
-        ProcessUsage.forgetPeak(node.pid());
+        ProcessUsage.resetPeak(node.pid());
         ProcessUsage before = ProcessUsage.of(node.pid());
         Cost cost = countSystemCalls(node.pid(), counters, () -> measure(command));
         ProcessUsage usage = ProcessUsage.of(node.pid()).since(before);

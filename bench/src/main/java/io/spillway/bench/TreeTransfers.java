@@ -17,14 +17,14 @@ import io.spillway.bench.TreeOptions.Side;
 import io.spillway.bench.cloud.LongLine;
 
 /** Sends a real tree to MinIO and back, over TLS and the long line, beside restic. */
-record TreeTransfers(Bed bed, TreeOptions options, LineOptions lineOptions, Path minio) implements Scenario {
+record TreeTransfers(Testbed bed, TreeOptions options, LineOptions lineOptions, Path minio) implements Scenario {
     private static final double MIB = 1 << 20;
     private static final int CLEANUP_POLLS = 120;
     /** An idle bucket's file returns its free pages within this time. */
     private static final Duration SHRINKING = Duration.ofSeconds(10);
 
     @Override
-    public void round(Report report) throws IOException, InterruptedException {
+    public void runRound(Report report) throws IOException, InterruptedException {
         FileTree source = FileTree.of(options.source.toRealPath());
         for (double scale : options.scales) {
             bed.withFolder("tree", relative -> {
@@ -98,7 +98,7 @@ record TreeTransfers(Bed bed, TreeOptions options, LineOptions lineOptions, Path
         void runSpillway() throws IOException, InterruptedException {
             cloud.createBucket("spillway");
             try (Appliance node = Appliance.start(bed.launcher(), folder.resolve("data"), lineOptions.settings)) {
-                Tier tier = Tier.of(bed.launcher(), node.data(), folder,
+                TieringDriver tier = TieringDriver.of(bed.launcher(), node.data(), folder,
                         List.of("--type", "s3", "--bucket", "spillway", "--endpoint", endpoint, "--ca",
                                 cloud.certificate().toString(), "--credentials", cloud.server().keyFile(folder)));
                 runRows(Side.FRESH, node, tier);
@@ -108,9 +108,9 @@ record TreeTransfers(Bed bed, TreeOptions options, LineOptions lineOptions, Path
             }
         }
 
-        private void runRows(Side side, Appliance node, Tier tier) throws IOException, InterruptedException {
+        private void runRows(Side side, Appliance node, TieringDriver tier) throws IOException, InterruptedException {
             String bucket = name(side);
-            tier.letMove(bucket);
+            tier.allowMoves(bucket);
             tree.readIntoPageCache();
             LineMeter.Work<String> importTree = () -> bed.spillway(node, "import", tree.root().toString(), bucket,
                     "--wait", "--yes");

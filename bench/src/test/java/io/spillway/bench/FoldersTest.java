@@ -38,7 +38,7 @@ class FoldersTest {
     void largeFilesGiveTheirSpaceBackAndKeepTheirNames() throws Exception {
         Path tree = tree();
 
-        Folders.giveSpaceBack(tree);
+        Folders.truncateLargeFiles(tree);
 
         assertThat(tree.resolve("a/b/large")).isEmptyFile();
         assertThat(tree.resolve("a/small")).hasSize(10);

@@ -38,7 +38,7 @@ class ReportTest {
     void theRatioIsThatOfTheSameRound() {
         report.add(put(100), disk(400));
         report.add(put(100), disk(100));
-        report.add(put(100), disk(200).and(disk(200)));
+        report.add(put(100), disk(200).plus(disk(200)));
 
         assertThat(report.markdown(List.of()))
                 .contains("| plain disk 1 MiB | 3 | 20 (10–40) | 20 (10–40) |  |")

@@ -55,9 +55,9 @@ public class Assets {
 
     /** Holds the assets' checksum, which is computed when the first page is rendered. */
     private static final class Version {
-        private static final String TEXT = make();
+        private static final String TEXT = computeChecksum();
 
-        private static String make() {
+        private static String computeChecksum() {
             CRC32 sum = new CRC32();
             TYPES.keySet().forEach(file -> sum.update(read(file)));
             return Long.toHexString(sum.getValue());

@@ -42,16 +42,16 @@ import org.slf4j.LoggerFactory;
 class ExternalLoginPages {
     private static final Logger LOG = LoggerFactory.getLogger(ExternalLoginPages.class);
     /** A login may take this long, enough for a password and a second factor. */
-    private static final Duration ATTEMPT = Duration.ofMinutes(10);
+    private static final Duration LOGIN_TIMEOUT = Duration.ofMinutes(10);
 
     private final ExternalLogin providers;
     private final Sessions sessions;
     private final PageAccess access;
     private final AdministrationApi api;
     /** This throttle is separate from the token login's, so that failures here never block that login. */
-    private final LoginBrake brake;
+    private final LoginThrottle throttle;
 
-    private interface Proof {
+    private interface CredentialExchange {
         Secret exchange() throws IamException;
     }
 
@@ -61,7 +61,7 @@ class ExternalLoginPages {
         this.sessions = sessions;
         this.access = access;
         this.api = api;
-        this.brake = new LoginBrake(clock);
+        this.throttle = new LoginThrottle(clock);
     }
 
     @Get("/oidc")
@@ -70,9 +70,9 @@ class ExternalLoginPages {
         if (!providers.offersRedirect()) {
             return notConfigured();
         }
-        String attempt = sessions.code();
+        String attempt = sessions.randomCode();
         try {
-            return HttpResponse.seeOther(providers.redirect(attempt)).cookie(cookie(attempt).maxAge(ATTEMPT));
+            return HttpResponse.seeOther(providers.redirect(attempt)).cookie(cookie(attempt).maxAge(LOGIN_TIMEOUT));
         } catch (IamException e) {
             return page(HttpStatus.BAD_GATEWAY, e.text());
         }
@@ -96,22 +96,22 @@ class ExternalLoginPages {
             return page(HttpStatus.BAD_REQUEST,
                     "The login was refused, took too long, or began at another address. Log in again.");
         }
-        return open(request, () -> providers.withCode(attempt.get(), state, code)).cookie(cookie("").maxAge(0));
+        return openSession(request, () -> providers.withCode(attempt.get(), state, code)).cookie(cookie("").maxAge(0));
     }
 
     @Post("/ldap")
     @PageAccess.BeforeLogin
     HttpResponse<?> password(HttpRequest<?> request, @Body Map<String, String> form) throws UnreachableException {
         return providers.offersPassword()
-                ? open(request,
+                ? openSession(request,
                         () -> providers.withPassword(form.getOrDefault("user", "").strip(),
                                 form.getOrDefault("password", "")))
                 : notConfigured();
     }
 
-    private MutableHttpResponse<?> open(HttpRequest<?> request, Proof proof) throws UnreachableException {
+    private MutableHttpResponse<?> openSession(HttpRequest<?> request, CredentialExchange proof) throws UnreachableException {
         InetAddress client = request.getRemoteAddress().getAddress();
-        Duration wait = brake.wait(client);
+        Duration wait = throttle.remainingDelay(client);
         if (!wait.isZero()) {
             return page(HttpStatus.TOO_MANY_REQUESTS,
                     "Too many logins from your address failed. Try again in " + (wait.toSeconds() + 1) + " s.");
@@ -119,14 +119,14 @@ class ExternalLoginPages {
         try {
             String token = proof.exchange().reveal();
             AdminKeyAnswer person = api.client(token, client).call(AccessCalls.self());
-            brake.succeeded(client);
+            throttle.recordSuccess(client);
             LOG.info("{} logged in to the dashboard as {} from {}", person.name(), person.role(),
                     client.getHostAddress());
             // Browsers withhold a SameSite=Strict cookie from a redirect that began at the provider, so a page leads on.
             return Visit.show(out -> JteloggedinGenerated.render(out, null))
                     .cookie(access.cookie(sessions.open(token, person.name(), person.role()).id()));
         } catch (IamException e) {
-            brake.failed(client);
+            throttle.recordFailure(client);
             LOG.warn("a login to the dashboard from {} was refused: {}", client.getHostAddress(), e.text());
             return page(e.code() == IamException.Code.PROVIDER_UNREACHABLE
                     ? HttpStatus.BAD_GATEWAY

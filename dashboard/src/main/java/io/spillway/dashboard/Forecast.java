@@ -25,11 +25,11 @@ public record Forecast(BillAnswer bill, Places places) {
     /** The chart's height in pixels. */
     public static final int HEIGHT = 160;
     private static final int WEEKS = 13;
-    private static final double COLUMN = 100.0 / (WEEKS + 1);
+    private static final double COLUMN_PERCENT = 100.0 / (WEEKS + 1);
     /**
      * A backlog bar that exceeds the others by more than this factor is truncated, so that it does not flatten them.
      */
-    private static final double TORN = 1.5;
+    private static final double TRUNCATION_RATIO = 1.5;
 
     /** Bytes of one week for one place. */
     public record Box(String y, String height, @Nullable String target, boolean expected, boolean deleted,
@@ -65,7 +65,7 @@ public record Forecast(BillAnswer bill, Places places) {
     public long scale() {
         long most = IntStream.rangeClosed(1, WEEKS).mapToLong(week -> bytes(week, Forecast::all)).max().orElse(0);
         long now = dueNow();
-        long half = Math.max(1, Math.ceilDiv(most > 0 && now > most * TORN ? most : Math.max(most, now), 2));
+        long half = Math.max(1, Math.ceilDiv(most > 0 && now > most * TRUNCATION_RATIO ? most : Math.max(most, now), 2));
         long unit = 1L << (Long.SIZE - 1 - Long.numberOfLeadingZeros(half)) / 10 * 10;
         long step = half / unit >= 128 ? 64 * unit : half / unit >= 10 ? 5 * unit : Math.max(1, unit / 2);
         return 2 * step * Math.ceilDiv(half, step);
@@ -81,7 +81,7 @@ public record Forecast(BillAnswer bill, Places places) {
         boolean torn = now > scale;
         List<Bar> bars = new ArrayList<>();
         for (int week = 0; week <= WEEKS; week++) {
-            bars.add(new Bar(percent((week + 0.15) * COLUMN), percent(COLUMN * 0.7), week == 0 && torn,
+            bars.add(new Bar(percent((week + 0.15) * COLUMN_PERCENT), percent(COLUMN_PERCENT * 0.7), week == 0 && torn,
                     boxes(week, week == 0 && torn ? now : scale)));
         }
         return bars;
@@ -123,12 +123,12 @@ public record Forecast(BillAnswer bill, Places places) {
 
     /** Returns the destination target, or null for local storage. */
     public static @Nullable String place(Week week) {
-        return isBack(week) || week.target().isEmpty() ? null : week.target();
+        return isRecall(week) || week.target().isEmpty() ? null : week.target();
     }
 
     /** What happens to the bytes of a week: {@code to cold}, {@code to here} or {@code deleted}. */
     public static String fate(Week week) {
-        return isDeleted(week) ? "deleted" : "to " + (isBack(week) ? "here" : week.target());
+        return isDeleted(week) ? "deleted" : "to " + (isRecall(week) ? "here" : week.target());
     }
 
     private static boolean isDeleted(Week week) {
@@ -140,7 +140,7 @@ public record Forecast(BillAnswer bill, Places places) {
         return bill.weeks().stream().anyMatch(Forecast::isDeleted);
     }
 
-    private static boolean isBack(Week week) {
+    private static boolean isRecall(Week week) {
         return week.action().equals("recall");
     }
 
@@ -179,9 +179,9 @@ public record Forecast(BillAnswer bill, Places places) {
 
     /** Summarizes the chart in one sentence. */
     public String sentence() {
-        long out = bill.weeks().stream().filter(week -> !isBack(week) && !isDeleted(week)).mapToLong(Week::bytes).sum();
+        long out = bill.weeks().stream().filter(week -> !isRecall(week) && !isDeleted(week)).mapToLong(Week::bytes).sum();
         long deleted = bill.weeks().stream().filter(Forecast::isDeleted).mapToLong(Week::bytes).sum();
-        long back = bill.weeks().stream().filter(Forecast::isBack).mapToLong(Week::bytes).sum();
+        long back = bill.weeks().stream().filter(Forecast::isRecall).mapToLong(Week::bytes).sum();
         long expected = bill.weeks().stream().mapToLong(Week::expected).sum();
         List<String> parts = Stream.of(out > 0 ? Words.size(out) + " leave these disks" : "",
                 back > 0 ? Words.size(back) + " are recalled" : "",
@@ -204,11 +204,11 @@ public record Forecast(BillAnswer bill, Places places) {
 
     /** Returns a month's cost of moved data, plus that of already tiered data on the overview. */
     private double month(int number) {
-        return (bill.room() == null ? 0 : standing())
+        return (bill.room() == null ? 0 : currentMonthlyCost())
                 + (bill.total().months().isEmpty() ? 0 : bill.total().months().get(number));
     }
 
-    private double standing() {
+    private double currentMonthlyCost() {
         return bill.targets().stream().map(Standing::month).filter(Objects::nonNull).mapToDouble(Double::doubleValue)
                 .sum();
     }
@@ -225,7 +225,7 @@ public record Forecast(BillAnswer bill, Places places) {
 
     /** Describes the monthly cost now and in a year. */
     public String costs() {
-        String now = Words.money(standing(), bill.currency(),
+        String now = Words.money(currentMonthlyCost(), bill.currency(),
                 bill.targets().stream().allMatch(one -> one.month() != null));
         return "Tiered data costs " + now + " a month. In a year it is "
                 + Words.money(month(bill.total().months().size() - 1), bill.currency(), isComplete())

@@ -23,18 +23,18 @@ import reactor.core.scheduler.Schedulers;
 /** Sends a server-sent event when the status changes, so that live pages refresh. */
 @Controller("/live")
 public class LivePage {
-    private static final Duration EVERY = Duration.ofSeconds(2);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
     @Get
     @Produces(MediaType.TEXT_EVENT_STREAM)
     Publisher<Event<String>> changes(HttpRequest<?> request) {
         Visit visit = PageAccess.visit(request);
-        return Flux.interval(EVERY, Schedulers.boundedElastic()).onBackpressureLatest().map(_ -> state(visit))
+        return Flux.interval(POLL_INTERVAL, Schedulers.boundedElastic()).onBackpressureLatest().map(_ -> statusHash(visit))
                 .distinctUntilChanged().map(state -> Event.of(state).name("news"));
     }
 
     /** Returns a hash of the status. It omits disk usage, which changes constantly. */
-    private static String state(Visit visit) {
+    private static String statusHash(Visit visit) {
         try {
             StatusAnswer now = visit.call(ClusterCalls.status());
             PolicyAnswer[] policies = visit.call(PolicyCalls.list());

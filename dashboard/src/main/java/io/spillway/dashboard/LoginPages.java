@@ -49,26 +49,26 @@ class LoginPages {
     private final Sessions sessions;
     private final PageAccess access;
     private final AdministrationApi api;
-    private final LoginBrake brake;
+    private final LoginThrottle throttle;
     private final ExternalLogin providers;
 
-    LoginPages(Sessions sessions, PageAccess access, AdministrationApi api, LoginBrake brake, ExternalLogin providers) {
+    LoginPages(Sessions sessions, PageAccess access, AdministrationApi api, LoginThrottle throttle, ExternalLogin providers) {
         this.providers = providers;
         this.sessions = sessions;
         this.access = access;
         this.api = api;
-        this.brake = brake;
+        this.throttle = throttle;
     }
 
     @Get(PageAccess.LOGIN)
     @BeforeLogin
     HttpResponse<?> ask(HttpRequest<?> request, @Nullable @QueryValue String once) throws UnreachableException {
         if (once == null) {
-            return access.isLoggedIn(request) ? toPages() : page(HttpStatus.OK, "");
+            return access.isLoggedIn(request) ? redirectToOverview() : page(HttpStatus.OK, "");
         }
         Optional<String> token = sessions.redeem(once);
         return token.isPresent()
-                ? open(request, token.get())
+                ? openSession(request, token.get())
                 : page(HttpStatus.UNAUTHORIZED,
                         "This link was used already, or is older than 15 minutes. Log in with a token.");
     }
@@ -81,11 +81,11 @@ class LoginPages {
             return page(HttpStatus.BAD_REQUEST, "The token is missing. Paste it into the field.");
         }
         InetAddress client = request.getRemoteAddress().getAddress();
-        Duration wait = brake.wait(client);
+        Duration wait = throttle.remainingDelay(client);
         if (!wait.isZero()) {
-            return tooMany(wait, "tokens");
+            return tooManyAttempts(wait, "tokens");
         }
-        return open(request, token);
+        return openSession(request, token);
     }
 
     @Post(PageAccess.LOGIN + "/key")
@@ -98,9 +98,9 @@ class LoginPages {
             return page(HttpStatus.BAD_REQUEST, "Enter the access key ID and its secret key.");
         }
         InetAddress client = request.getRemoteAddress().getAddress();
-        Duration wait = brake.wait(client);
+        Duration wait = throttle.remainingDelay(client);
         if (!wait.isZero()) {
-            return tooMany(wait, "keys");
+            return tooManyAttempts(wait, "keys");
         }
         String token = S3Answer.TENANT_TOKEN + id + ":" + secret;
         String account;
@@ -110,16 +110,16 @@ class LoginPages {
             if (e.status() != HttpStatus.UNAUTHORIZED.getCode()) {
                 throw e;
             }
-            brake.failed(client);
+            throttle.recordFailure(client);
             LOG.warn("a login to the dashboard from {} was refused", client.getHostAddress());
             return page(HttpStatus.UNAUTHORIZED, "This access key is wrong, disabled or expired.");
         }
         // Success does not reset the brake, or any tenant could guess an administrator's password at full speed.
         LOG.info("{} logged in to the dashboard from {}", id, client.getHostAddress());
-        return toPages().cookie(access.cookie(sessions.open(token, id, Session.TENANT, account).id()));
+        return redirectToOverview().cookie(access.cookie(sessions.open(token, id, Session.TENANT, account).id()));
     }
 
-    private HttpResponse<?> tooMany(Duration wait, String what) {
+    private HttpResponse<?> tooManyAttempts(Duration wait, String what) {
         long seconds = wait.toSeconds() + 1;
         return page(HttpStatus.TOO_MANY_REQUESTS,
                 "Too many wrong " + what + " came from your address. Try again in " + seconds + " s.")
@@ -133,26 +133,26 @@ class LoginPages {
         return HttpResponse.noContent().header("HX-Redirect", PageAccess.LOGIN).cookie(access.cookie(""));
     }
 
-    private HttpResponse<?> open(HttpRequest<?> request, String token) throws UnreachableException {
+    private HttpResponse<?> openSession(HttpRequest<?> request, String token) throws UnreachableException {
         InetAddress client = request.getRemoteAddress().getAddress();
         try {
             if (!TOKEN.matcher(token).matches()) {
                 throw new RefusedException("it is not a token", HttpStatus.UNAUTHORIZED.getCode());
             }
             AdminKeyAnswer key = api.client(token, client).call(AccessCalls.self());
-            brake.succeeded(client);
+            throttle.recordSuccess(client);
             Session session = sessions.open(token, key.name(), key.role());
             LOG.info("{} logged in to the dashboard from {}", key.name(), client.getHostAddress());
-            return toPages().cookie(access.cookie(session.id()));
+            return redirectToOverview().cookie(access.cookie(session.id()));
         } catch (RefusedException _) {
-            brake.failed(client);
+            throttle.recordFailure(client);
             LOG.warn("a login to the dashboard from {} was refused", client.getHostAddress());
             return page(HttpStatus.UNAUTHORIZED,
                     "No key has this token. Look for spaces or missing letters at its ends.");
         }
     }
 
-    private static MutableHttpResponse<?> toPages() {
+    private static MutableHttpResponse<?> redirectToOverview() {
         return HttpResponse.status(HttpStatus.SEE_OTHER).header(HttpHeaders.LOCATION, "/");
     }
 

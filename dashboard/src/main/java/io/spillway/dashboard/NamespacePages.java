@@ -47,10 +47,10 @@ public class NamespacePages {
     HttpResponse<String> create(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         Map<String, Object> fields = new HashMap<>(
-                Visit.given(form, "name", "region", "domain", "storagePolicy", "slots"));
+                Visit.nonBlankFields(form, "name", "region", "domain", "storagePolicy", "slots"));
         fields.computeIfPresent("slots", (_, slots) -> List.of(slots.toString().split("[, ]+")));
         PageAccess.visit(request).execute(NamespaceCalls.create(fields));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/{name}/select")
@@ -67,6 +67,6 @@ public class NamespacePages {
     HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(NamespaceCalls.remove(name));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 }

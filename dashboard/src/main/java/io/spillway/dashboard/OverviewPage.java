@@ -62,7 +62,7 @@ public class OverviewPage {
     /** The view model of the overview page. */
     public record Overview(StatusAnswer status, List<PolicyAnswer> policies, List<UsageAnswer> buckets,
             StatisticsAnswer history) {
-        private static final int LARGEST = 5;
+        private static final int MAX_BUCKETS_SHOWN = 5;
 
         /** One step from an empty appliance to its first move. */
         public record Step(String label, String hint, String link, boolean done) {}
@@ -141,7 +141,7 @@ public class OverviewPage {
 
         public List<UsagePage.Held> largest() {
             return buckets.stream().map(UsagePage.Held::new)
-                    .sorted(Comparator.comparingLong(UsagePage.Held::bytes).reversed()).limit(LARGEST).toList();
+                    .sorted(Comparator.comparingLong(UsagePage.Held::bytes).reversed()).limit(MAX_BUCKETS_SHOWN).toList();
         }
 
         /** Returns the policies ordered by next run, with paused ones last. */

@@ -38,14 +38,14 @@ import org.jspecify.annotations.Nullable;
 @ServerFilter(Filter.MATCH_ALL_PATTERN)
 public final class PageAccess implements Ordered {
     /** The header with the session's CSRF token, which a form on another site cannot send. */
-    static final String PROOF = "X-Spillway-Proof";
+    static final String CSRF_HEADER = "X-Spillway-Proof";
     /** This query parameter marks automatic refreshes, which do not keep a session alive. */
-    static final String REFRESH = "refresh";
+    static final String REFRESH_PARAMETER = "refresh";
     static final String LOGIN = "/login";
-    private static final long LONGEST_LOGIN = 4096;
-    private static final String CONTENT = "spillway.content";
+    private static final long MAX_LOGIN_BYTES = 4096;
+    private static final String CONTENT_ORIGIN_ATTRIBUTE = "spillway.content";
     private static final String NAMESPACE_COOKIE = "-namespace";
-    private static final String VISIT = "spillway.visit";
+    private static final String VISIT_ATTRIBUTE = "spillway.visit";
 
     private final Sessions sessions;
     private final AdministrationApi api;
@@ -72,17 +72,17 @@ public final class PageAccess implements Ordered {
     /** Lets the page exchange data with the S3 endpoint and show its images and media. Scripts and frames stay forbidden. */
     public static void allowContentFrom(HttpRequest<?> request, URI s3) {
         // A content security policy cannot name an IPv6 address.
-        request.setAttribute(CONTENT, " " + s3.getScheme() + "://" + s3.getAuthority().replaceFirst("^\\[.*]", "*"));
+        request.setAttribute(CONTENT_ORIGIN_ATTRIBUTE, " " + s3.getScheme() + "://" + s3.getAuthority().replaceFirst("^\\[.*]", "*"));
     }
 
     /** Whether the request is for a page, so that this filter and no other decides about it. */
-    public static boolean decides(HttpRequest<?> request) {
+    public static boolean isDashboardRequest(HttpRequest<?> request) {
         return RouteAttributes.getRouteInfo(request)
                 .map(route -> route.getDeclaringType().getPackageName().startsWith(PageAccess.class.getPackageName()))
-                .orElseGet(() -> isLost(request));
+                .orElseGet(() -> isUnknownPage(request));
     }
 
-    private static boolean isLost(HttpRequest<?> request) {
+    private static boolean isUnknownPage(HttpRequest<?> request) {
         return RouteAttributes.getRouteInfo(request).isEmpty() && request.getMethod() == HttpMethod.GET
                 && request.getHeaders().accept().contains(MediaType.TEXT_HTML_TYPE);
     }
@@ -94,30 +94,30 @@ public final class PageAccess implements Ordered {
     @RequestFilter
     @Nullable
     HttpResponse<?> admit(HttpRequest<?> request) {
-        if (!decides(request)) {
+        if (!isDashboardRequest(request)) {
             return null;
         }
         boolean change = isChange(request);
-        if (change && !isOurs(request)) {
+        if (change && !isSameOrigin(request)) {
             return refusal("another site sent this request, so nothing was done; use the page of the appliance itself");
         }
         if (isBeforeLogin(request)) {
             // These routes are unauthenticated, and request bodies are held in memory.
-            return change && (request.getContentLength() < 0 || request.getContentLength() > LONGEST_LOGIN)
+            return change && (request.getContentLength() < 0 || request.getContentLength() > MAX_LOGIN_BYTES)
                     ? HttpResponse.status(HttpStatus.REQUEST_ENTITY_TOO_LARGE)
                     : null;
         }
-        Optional<Session> session = session(request, !request.getParameters().contains(REFRESH));
+        Optional<Session> session = session(request, !request.getParameters().contains(REFRESH_PARAMETER));
         if (session.isEmpty()) {
-            return toLogin(request);
+            return redirectToLogin(request);
         }
-        String proof = request.getHeaders().get(PROOF);
-        if (change && (proof == null || !Sessions.same(session.get().proof(), proof))) {
+        String proof = request.getHeaders().get(CSRF_HEADER);
+        if (change && (proof == null || !Sessions.constantTimeEquals(session.get().csrfToken(), proof))) {
             return refusal("the request has no valid CSRF token; reload the page");
         }
         Visit visit = new Visit(session.get(), namespace(request), request.getPath(),
                 request.getRemoteAddress().getAddress(), api);
-        request.setAttribute(VISIT, visit);
+        request.setAttribute(VISIT_ATTRIBUTE, visit);
         if (visit.isTenant() && RouteAttributes.getRouteInfo(request)
                 .filter(route -> route.getAnnotationMetadata().hasAnnotation(ForTenants.class)).isEmpty()) {
             return request.getPath().equals("/")
@@ -125,7 +125,7 @@ public final class PageAccess implements Ordered {
                     : Visit.show(HttpStatus.FORBIDDEN, out -> JteproblemGenerated.render(out, null, visit,
                             "an access key opens only its buckets; log in as an administrator for this page"));
         }
-        return isLost(request)
+        return isUnknownPage(request)
                 ? Visit.show(HttpStatus.NOT_FOUND, out -> JteproblemGenerated.render(out, null, visit,
                         "there is no page at " + request.getPath() + "; use the menu"))
                 : null;
@@ -143,11 +143,11 @@ public final class PageAccess implements Ordered {
 
     /** Returns the user context of an authenticated request. */
     public static Visit visit(HttpRequest<?> request) {
-        return request.getAttribute(VISIT, Visit.class)
+        return request.getAttribute(VISIT_ATTRIBUTE, Visit.class)
                 .orElseThrow(() -> new IllegalStateException(request.getPath() + " was reached without a session"));
     }
 
-    static MutableHttpResponse<?> toLogin(HttpRequest<?> request) {
+    static MutableHttpResponse<?> redirectToLogin(HttpRequest<?> request) {
         if (request.getHeaders().contains("HX-Request")) {
             return HttpResponse.unauthorized().header("HX-Redirect", LOGIN);
         }
@@ -167,9 +167,9 @@ public final class PageAccess implements Ordered {
         return id.isEmpty() ? cookie.maxAge(0) : cookie;
     }
 
-    Optional<Session> session(HttpRequest<?> request, boolean person) {
+    Optional<Session> session(HttpRequest<?> request, boolean userInitiated) {
         return request.getCookies().findCookie(cookieName())
-                .flatMap(cookie -> sessions.find(cookie.getValue(), person));
+                .flatMap(cookie -> sessions.find(cookie.getValue(), userInitiated));
     }
 
     Cookie namespaceCookie(NamespaceName namespace) {
@@ -193,7 +193,7 @@ public final class PageAccess implements Ordered {
      * Checks Sec-Fetch-Site, or Origin for browsers that omit it without TLS. A client that sends neither is not a
      * browser, and has no cookies to abuse.
      */
-    private static boolean isOurs(HttpRequest<?> request) {
+    private static boolean isSameOrigin(HttpRequest<?> request) {
         String site = request.getHeaders().get("Sec-Fetch-Site");
         String origin = request.getHeaders().get(HttpHeaders.ORIGIN);
         return site == null
@@ -211,10 +211,10 @@ public final class PageAccess implements Ordered {
     static final class SecurityHeaders implements Ordered {
         @ResponseFilter
         void add(HttpRequest<?> request, MutableHttpResponse<?> response) {
-            if (!decides(request)) {
+            if (!isDashboardRequest(request)) {
                 return;
             }
-            String s3 = request.getAttribute(CONTENT, String.class).orElse("");
+            String s3 = request.getAttribute(CONTENT_ORIGIN_ATTRIBUTE, String.class).orElse("");
             response.header("Content-Security-Policy",
                     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'" + s3
                             + "; media-src 'self'" + s3 + "; connect-src 'self'" + s3 + ";"

@@ -29,7 +29,7 @@ class PageErrors {
     HttpResponse<?> refused(HttpRequest<?> request, RefusedException e) {
         if (e.status() == HttpStatus.UNAUTHORIZED.getCode()) {
             sessions.close(PageAccess.visit(request).session().id());
-            return PageAccess.toLogin(request);
+            return PageAccess.redirectToLogin(request);
         }
         return show(request, e.status() < HttpStatus.BAD_REQUEST.getCode()
                 ? HttpStatus.INTERNAL_SERVER_ERROR

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Places {
     private static final int COLOURS = 4;
     /** The minimum width keeps a small share visible and easy to point at. */
-    private static final double LEAST = 0.4;
+    private static final double MIN_WIDTH_PERCENT = 0.4;
 
     private final List<String> targets;
 
@@ -63,11 +63,11 @@ public final class Places {
     public Band band(List<Part> parts) {
         List<Part> shown = parts.stream().filter(part -> part.bytes() > 0).toList();
         double all = shown.stream().mapToDouble(part -> Math.max(part.bytes(), 1)).sum();
-        double sum = shown.stream().mapToDouble(part -> Math.max(LEAST, 100 * part.bytes() / all)).sum();
+        double sum = shown.stream().mapToDouble(part -> Math.max(MIN_WIDTH_PERCENT, 100 * part.bytes() / all)).sum();
         List<Stripe> stripes = new ArrayList<>();
         double from = 0;
         for (Part part : shown) {
-            double width = 100 * Math.max(LEAST, 100 * part.bytes() / all) / sum;
+            double width = 100 * Math.max(MIN_WIDTH_PERCENT, 100 * part.bytes() / all) / sum;
             stripes.add(new Stripe(part, percent(from), percent(width)));
             from += width;
         }

@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
  */
 @Singleton
 public final class Sessions {
-    static final int MOST = 200;
+    static final int MAX_SESSIONS = 200;
     /** This limit keeps one user from evicting the sessions of others. */
-    static final int MOST_OF_ONE = 10;
-    static final Duration IDLE = Duration.ofHours(8);
-    static final Duration LINK = Duration.ofMinutes(15);
+    static final int MAX_SESSIONS_PER_USER = 10;
+    static final Duration IDLE_TIMEOUT = Duration.ofHours(8);
+    static final Duration LINK_LIFETIME = Duration.ofMinutes(15);
     private static final int RANDOM_BYTES = 32;
 
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
     /** The sessions, least recently used first. */
-    private final Map<String, Open> open = new LinkedHashMap<>();
-    private @Nullable Link link;
+    private final Map<String, SessionEntry> open = new LinkedHashMap<>();
+    private @Nullable LoginLink link;
 
     Sessions(Clock clock) {
         this.clock = clock;
@@ -44,9 +44,9 @@ public final class Sessions {
      * A login session.
      *
      * @param id the cookie's value
-     * @param proof the CSRF token that each change must carry
+     * @param csrfToken the CSRF token that each change must carry
      */
-    record Session(String id, String proof, String token, String user, String role) {
+    record Session(String id, String csrfToken, String token, String user, String role) {
         static final String TENANT = "tenant";
 
         boolean isTenant() {
@@ -59,9 +59,9 @@ public final class Sessions {
         }
     }
 
-    private record Open(Session session, String owner, Instant seen) {}
+    private record SessionEntry(Session session, String owner, Instant seen) {}
 
-    private record Link(String code, String token, Instant end) {}
+    private record LoginLink(String randomCode, String token, Instant end) {}
 
     Session open(String token, String user, String role) {
         return open(token, user, role, user);
@@ -69,18 +69,18 @@ public final class Sessions {
 
     /** @param owner a tenant's account. At the limit, the owner with the most sessions loses one. */
     synchronized Session open(String token, String user, String role, String owner) {
-        Session session = new Session(code(), code(), token, user, role);
-        List<String> own = open.values().stream().map(Open::session).filter(one -> one.user().equals(user))
+        Session session = new Session(randomCode(), randomCode(), token, user, role);
+        List<String> own = open.values().stream().map(SessionEntry::session).filter(one -> one.user().equals(user))
                 .map(Session::id).toList();
-        if (own.size() >= MOST_OF_ONE) {
+        if (own.size() >= MAX_SESSIONS_PER_USER) {
             open.remove(own.getFirst());
         }
-        open.put(session.id(), new Open(session, owner, clock.instant()));
+        open.put(session.id(), new SessionEntry(session, owner, clock.instant()));
         // Tenants and administrators are counted apart, so that tenants cannot log an administrator out.
-        List<Open> peers = open.values().stream().filter(one -> one.session().isTenant() == session.isTenant())
+        List<SessionEntry> peers = open.values().stream().filter(one -> one.session().isTenant() == session.isTenant())
                 .toList();
-        if (peers.size() > MOST) {
-            Map<String, Long> held = peers.stream().collect(Collectors.groupingBy(Open::owner, Collectors.counting()));
+        if (peers.size() > MAX_SESSIONS) {
+            Map<String, Long> held = peers.stream().collect(Collectors.groupingBy(SessionEntry::owner, Collectors.counting()));
             long most = Collections.max(held.values());
             peers.stream().filter(one -> held.getOrDefault(one.owner(), 0L) == most).findFirst()
                     .ifPresent(idlest -> open.remove(idlest.session().id()));
@@ -91,20 +91,20 @@ public final class Sessions {
     /**
      * Returns the session unless it has expired.
      *
-     * @param person true for a user's action, which extends the session, and false for an automatic refresh
+     * @param userInitiated true for a user's action, which extends the session, and false for an automatic refresh
      */
-    synchronized Optional<Session> find(String id, boolean person) {
-        Open known = open.get(id);
+    synchronized Optional<Session> find(String id, boolean userInitiated) {
+        SessionEntry known = open.get(id);
         if (known == null) {
             return Optional.empty();
         }
-        if (known.seen().plus(IDLE).isBefore(clock.instant())) {
+        if (known.seen().plus(IDLE_TIMEOUT).isBefore(clock.instant())) {
             open.remove(id);
             return Optional.empty();
         }
-        if (person) {
+        if (userInitiated) {
             open.remove(id);
-            open.put(id, new Open(known.session(), known.owner(), clock.instant()));
+            open.put(id, new SessionEntry(known.session(), known.owner(), clock.instant()));
         }
         return Optional.of(known.session());
     }
@@ -115,25 +115,25 @@ public final class Sessions {
 
     /** Creates a single-use login code for the token's owner, valid for 15 minutes. It replaces the previous code. */
     public synchronized String linkFor(String token) {
-        link = new Link(code(), token, clock.instant().plus(LINK));
-        return link.code();
+        link = new LoginLink(randomCode(), token, clock.instant().plus(LINK_LIFETIME));
+        return link.randomCode();
     }
 
     /** Consumes a one-time code and returns its token. */
     synchronized Optional<String> redeem(String code) {
-        Link known = link;
-        if (known == null || !same(known.code(), code)) {
+        LoginLink known = link;
+        if (known == null || !constantTimeEquals(known.randomCode(), code)) {
             return Optional.empty();
         }
         link = null;
         return clock.instant().isBefore(known.end()) ? Optional.of(known.token()) : Optional.empty();
     }
 
-    static boolean same(String one, String other) {
+    static boolean constantTimeEquals(String one, String other) {
         return MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
     }
 
-    String code() {
+    String randomCode() {
         byte[] bytes = new byte[RANDOM_BYTES];
         random.nextBytes(bytes);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);

@@ -55,7 +55,7 @@ public class SettingsPages {
     @Post("/keys")
     HttpResponse<String> makeKey(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Map<String, Object> key = new HashMap<>(Visit.given(form, "account", "bucket", "prefix", "expires"));
+        Map<String, Object> key = new HashMap<>(Visit.nonBlankFields(form, "account", "bucket", "prefix", "expires"));
         key.put("readOnly", form.containsKey("readOnly"));
         key.put("bypassGovernance", form.containsKey("bypassGovernance"));
         if (form.containsKey("scanner")) {
@@ -75,35 +75,35 @@ public class SettingsPages {
     HttpResponse<String> disableKey(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(AccessCalls.disableKey(id));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/keys/{id}/mark")
     HttpResponse<String> markScanner(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(AccessCalls.markScanner(id));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/keys/{id}/unmark")
     HttpResponse<String> unmarkScanner(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(AccessCalls.unmarkScanner(id));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/keys/{id}/enable")
     HttpResponse<String> enableKey(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(AccessCalls.enableKey(id));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/keys/{id}/delete")
     HttpResponse<String> deleteKey(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(AccessCalls.deleteKey(id));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Get("/administrators")
@@ -117,7 +117,7 @@ public class SettingsPages {
     HttpResponse<String> makeAdministrator(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         NewAdminKeyAnswer key = PageAccess.visit(request)
-                .call(AccessCalls.createAdminKey(Visit.given(form, "name", "role")));
+                .call(AccessCalls.createAdminKey(Visit.nonBlankFields(form, "name", "role")));
         return Visit.show(out -> JtesecretGenerated.render(out, null, "Key " + key.name() + ", " + key.role(), "Token",
                 key.token())).header("HX-Trigger", "keys-changed");
     }
@@ -126,7 +126,7 @@ public class SettingsPages {
     HttpResponse<String> deleteAdministrator(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(AccessCalls.deleteAdminKey(name));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Get("/changes")

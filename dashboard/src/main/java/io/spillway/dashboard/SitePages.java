@@ -70,7 +70,7 @@ public class SitePages {
                 .execute(SiteCalls.add(form.getOrDefault("name", ""), form.getOrDefault("endpoint", "").strip(),
                         form.getOrDefault("token", "").strip(), form.getOrDefault("self", ""),
                         form.containsKey("share"), pattern.isEmpty() ? List.of() : List.of(pattern)));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     /** Adds a pattern to the selection, so that no replicated bucket is dropped. */
@@ -80,14 +80,14 @@ public class SitePages {
         Visit visit = PageAccess.visit(request);
         visit.execute(SiteCalls.replicate(Stream.concat(visit.call(SiteCalls.status()).patterns().stream(),
                 Stream.of(form.getOrDefault("pattern", "").strip())).distinct().toList()));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/credentials")
     HttpResponse<String> credentials(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(SiteCalls.shareCredentials("yes".equals(form.get("share"))));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/resolve")
@@ -95,21 +95,21 @@ public class SitePages {
             throws UnreachableException, RefusedException {
         PageAccess.visit(request)
                 .execute(SiteCalls.resolve(form.getOrDefault("setting", ""), form.getOrDefault("keep", "")));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     /** Compares the two sites, and reloads the page when done. */
     @Post("/compare")
     HttpResponse<String> compare(HttpRequest<?> request) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(SiteCalls.verify());
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     /** Tests whether the secondary is ready for failover. */
     @Post("/drill")
     HttpResponse<String> drill(HttpRequest<?> request) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(SiteCalls.drill());
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     /** Previews the consequences of promoting this site. */
@@ -125,7 +125,7 @@ public class SitePages {
     HttpResponse<String> promote(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(SiteCalls.promote("yes".equals(form.get("lost"))));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     /** The view model of the Sites page. */
@@ -234,11 +234,11 @@ public class SitePages {
      */
     public record Promotion(SiteAnswer site, Instant now) {
         /** The other site counts as reachable for this long after its last message. */
-        private static final Duration SILENCE = Duration.ofSeconds(5);
+        private static final Duration PEER_TIMEOUT = Duration.ofSeconds(5);
 
         /** Whether the other site does not answer, so that it cannot hand anything over. */
         public boolean isLost() {
-            return site.heard() == null || site.heard().plus(SILENCE).isBefore(now);
+            return site.heard() == null || site.heard().plus(PEER_TIMEOUT).isBefore(now);
         }
 
         /** Describes the data that this site would lack if the other site were lost. */

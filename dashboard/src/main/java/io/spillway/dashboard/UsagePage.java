@@ -61,7 +61,7 @@ public class UsagePage {
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(AccountCalls.setQuota(form.getOrDefault("account", ""),
                 limits(form, "buckets", "objects", "bytes", "uploads")));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/bucket")
@@ -69,12 +69,12 @@ public class UsagePage {
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(
                 AccountCalls.setBucketQuota(form.getOrDefault("bucket", ""), limits(form, "objects", "bytes")));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     /** People write 5 TiB; the API wants the number. */
     private static Map<String, String> limits(Map<String, String> form, String... names) throws RefusedException {
-        Map<String, String> limits = Visit.given(form, names);
+        Map<String, String> limits = Visit.nonBlankFields(form, names);
         String bytes = limits.getOrDefault("bytes", "");
         if (bytes.matches("\\d.*")) {
             try {
@@ -91,11 +91,11 @@ public class UsagePage {
 
     /** Describes the correction made to a bucket's usage figures. */
     public static String correction(UsageAnswer wrong) {
-        return Words.list(Stream.of(by(wrong.objects(), "object"), by(wrong.oldVersions(), "old version"),
+        return Words.list(Stream.of(formatDifference(wrong.objects(), "object"), formatDifference(wrong.oldVersions(), "old version"),
                 size(wrong.bytes() + wrong.oldBytes())).filter(text -> !text.isEmpty()).toList());
     }
 
-    private static String by(long number, String thing) {
+    private static String formatDifference(long number, String thing) {
         return number == 0
                 ? ""
                 : String.format(Locale.ROOT, "%+,d %s%s", number, thing, Math.abs(number) == 1 ? "" : "s");
@@ -125,15 +125,15 @@ public class UsagePage {
         }
 
         public Held of(AccountAnswer account) {
-            return accounts.getOrDefault(account.account(), new Held(nothing(account.account())));
+            return accounts.getOrDefault(account.account(), new Held(emptyUsage(account.account())));
         }
 
         /** Returns a bucket's usage, or zero if it is too new to have been counted. */
         public Held of(BucketsAnswer.Bucket bucket) {
-            return buckets.getOrDefault(bucket.bucket(), new Held(nothing(bucket.account())));
+            return buckets.getOrDefault(bucket.bucket(), new Held(emptyUsage(bucket.account())));
         }
 
-        private static UsageAnswer nothing(String account) {
+        private static UsageAnswer emptyUsage(String account) {
             return new UsageAnswer(account, UsageAnswer.ALL, 0, 0, 0, 0, Map.of());
         }
     }
@@ -141,7 +141,7 @@ public class UsagePage {
     /** Formats the usage of a bucket, an account or all accounts. */
     public record Held(UsageAnswer usage) {
         static Held total(List<UsageAnswer> all) {
-            return new Held(all.stream().reduce(Usage.nothing(""), UsageAnswer::plus));
+            return new Held(all.stream().reduce(Usage.emptyUsage(""), UsageAnswer::plus));
         }
 
         public String objects() {

@@ -58,7 +58,7 @@ public final class Visit {
     }
 
     public String proof() {
-        return session.proof();
+        return session.csrfToken();
     }
 
     /** Whether this person may do what needs that role. The API decides; this only tells what to offer. */
@@ -102,7 +102,7 @@ public final class Visit {
     }
 
     /** Returns the named form fields that are not blank. */
-    public static Map<String, String> given(Map<String, String> form, String... names) {
+    public static Map<String, String> nonBlankFields(Map<String, String> form, String... names) {
         Map<String, String> given = new HashMap<>();
         for (String name : names) {
             String value = form.getOrDefault(name, "").strip();
@@ -129,12 +129,12 @@ public final class Visit {
     }
 
     /** Redirects the browser to a page after an action. */
-    public static HttpResponse<String> go(String page) {
+    public static HttpResponse<String> redirectTo(String page) {
         return HttpResponse.<String>noContent().header("HX-Redirect", page);
     }
 
     /** Reloads the current page after an action. */
-    public static HttpResponse<String> again() {
+    public static HttpResponse<String> reloadPage() {
         return HttpResponse.<String>noContent().header("HX-Refresh", "true");
     }
 }

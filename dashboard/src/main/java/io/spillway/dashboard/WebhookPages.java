@@ -47,10 +47,10 @@ public class WebhookPages {
     @Post
     HttpResponse<String> add(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Map<String, Object> webhook = new HashMap<>(Visit.given(form, "name", "url", "account", "token"));
+        Map<String, Object> webhook = new HashMap<>(Visit.nonBlankFields(form, "name", "url", "account", "token"));
         webhook.put("inside", form.containsKey("inside"));
         PageAccess.visit(request).execute(WebhookCalls.add(webhook));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/{name}/test")
@@ -65,7 +65,7 @@ public class WebhookPages {
     HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(WebhookCalls.remove(name));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     public record Webhooks(List<Row> rows) {}
@@ -77,15 +77,15 @@ public class WebhookPages {
      */
     public record Row(WebhookAnswer webhook, List<FailureAnswer> missed) {
         /** Events are sent within a second or two; that is no backlog. */
-        private static final long AT_ONCE = 2;
+        private static final long NORMAL_LAG_SECONDS = 2;
 
         /** Returns the delivery lag, or an empty string if there is no backlog. */
         public String behind() {
             Duration waiting = Duration.ofSeconds(webhook.waitingSeconds());
-            return webhook.waitingSeconds() <= AT_ONCE
+            return webhook.waitingSeconds() <= NORMAL_LAG_SECONDS
                     ? ""
                     : DurationText
-                            .written(waiting.toMinutes() == 0 ? waiting : Duration.ofMinutes(waiting.toMinutes()));
+                            .format(waiting.toMinutes() == 0 ? waiting : Duration.ofMinutes(waiting.toMinutes()));
         }
     }
 }

@@ -123,12 +123,12 @@ public final class Words {
 
     /** Whole dollars, and cents below one; a sum with an unknown part is at least so much. */
     public static String money(double amount, String currency, boolean complete) {
-        return new Money(amount, complete).text(currency);
+        return new Money(amount, complete).format(currency);
     }
 
     /** Formats an amount with cents, for tables. */
     public static String cents(double amount, boolean complete) {
-        return new Money(amount, complete).cents();
+        return new Money(amount, complete).formatWithCents();
     }
 
     /** {@code a}, {@code a and b}, {@code a, b and c}. */

@@ -31,7 +31,7 @@ import io.spillway.admin.call.TransferCalls;
 @ExecuteOn(TaskExecutors.BLOCKING)
 @Produces(Visit.HTML)
 public class WorkPage {
-    private static final int FINISHED = 8;
+    private static final int MAX_FINISHED_SHOWN = 8;
 
     @Get
     HttpResponse<String> work(HttpRequest<?> request) throws UnreachableException, RefusedException {
@@ -57,15 +57,15 @@ public class WorkPage {
     /** Returns the running transfers and the last few others. Finished backups have their own table. */
     private static List<ActivityAnswer> shown(List<ActivityAnswer> all) {
         return Stream.concat(all.stream().filter(ActivityAnswer::running),
-                all.stream().filter(one -> !one.running() && !one.kind().equals("backup")).limit(FINISHED)).toList();
+                all.stream().filter(one -> !one.running() && !one.kind().equals("backup")).limit(MAX_FINISHED_SHOWN)).toList();
     }
 
     /** How far the moves of a rule are, those of earlier runs included. */
     public record Moves(String policy, RunAnswer.Rule rule) {
-        private static final Set<String> OVER = Set.of("committed", "released", "recalled");
+        private static final Set<String> FINISHED_STATES = Set.of("committed", "released", "recalled");
 
         public long done() {
-            return rule.states().entrySet().stream().filter(state -> OVER.contains(state.getKey()))
+            return rule.states().entrySet().stream().filter(state -> FINISHED_STATES.contains(state.getKey()))
                     .mapToLong(Map.Entry::getValue).sum();
         }
 

@@ -16,9 +16,9 @@ class SessionsTest {
     @Test
     void aSessionEndsWhenItsPersonHasGone() {
         Session anna = sessions.open("token", "anna", "viewer");
-        clock.pass(Sessions.IDLE.minusMinutes(1));
+        clock.pass(Sessions.IDLE_TIMEOUT.minusMinutes(1));
         assertThat(sessions.find(anna.id(), true)).contains(anna);
-        clock.pass(Sessions.IDLE.minusMinutes(1));
+        clock.pass(Sessions.IDLE_TIMEOUT.minusMinutes(1));
         assertThat(sessions.find(anna.id(), false)).as("a page that refreshes itself").contains(anna);
         clock.pass(Duration.ofMinutes(2));
         assertThat(sessions.find(anna.id(), true)).as("it kept nothing open").isEmpty();
@@ -28,7 +28,7 @@ class SessionsTest {
     void whoDidNothingForLongestMakesRoom() {
         Session first = sessions.open("token", "first", "viewer");
         Session second = sessions.open("token", "second", "viewer");
-        for (int i = 2; i < Sessions.MOST; i++) {
+        for (int i = 2; i < Sessions.MAX_SESSIONS; i++) {
             sessions.open("token", "person " + i, "viewer");
         }
         assertThat(sessions.find(first.id(), true)).isPresent();
@@ -41,7 +41,7 @@ class SessionsTest {
     void nobodyPushesTheOthersOut() {
         Session other = sessions.open("token", "other", "operator");
         Session first = sessions.open("token", "busy", "viewer");
-        for (int i = 0; i < Sessions.MOST; i++) {
+        for (int i = 0; i < Sessions.MAX_SESSIONS; i++) {
             sessions.open("token", "busy", "viewer");
         }
         assertThat(sessions.find(other.id(), true)).isPresent();
@@ -55,43 +55,43 @@ class SessionsTest {
         assertThat(sessions.redeem(code)).contains("token");
         assertThat(sessions.redeem(code)).isEmpty();
         String late = sessions.linkFor("token");
-        clock.pass(Sessions.LINK);
+        clock.pass(Sessions.LINK_LIFETIME);
         assertThat(sessions.redeem(late)).isEmpty();
     }
 
     @Test
     void noSecretStandsInTheTextOfASession() {
         Session anna = sessions.open("token", "anna", "viewer");
-        assertThat(anna.toString()).contains("anna").doesNotContain("token", anna.id(), anna.proof());
+        assertThat(anna.toString()).contains("anna").doesNotContain("token", anna.id(), anna.csrfToken());
     }
 
     @Test
     void wrongTokensMakeTheirOwnNetworkWait() throws Exception {
-        LoginBrake brake = new LoginBrake(clock);
+        LoginThrottle brake = new LoginThrottle(clock);
         InetAddress here = InetAddress.getByName("2001:db8::1");
         for (int i = 0; i < 3; i++) {
-            brake.failed(here);
+            brake.recordFailure(here);
         }
-        assertThat(brake.wait(here)).isZero();
-        brake.failed(here);
-        brake.failed(here);
-        assertThat(brake.wait(InetAddress.getByName("2001:db8::2"))).isEqualTo(Duration.ofSeconds(4));
-        assertThat(brake.wait(InetAddress.getByName("2001:db9::1"))).isZero();
+        assertThat(brake.remainingDelay(here)).isZero();
+        brake.recordFailure(here);
+        brake.recordFailure(here);
+        assertThat(brake.remainingDelay(InetAddress.getByName("2001:db8::2"))).isEqualTo(Duration.ofSeconds(4));
+        assertThat(brake.remainingDelay(InetAddress.getByName("2001:db9::1"))).isZero();
         for (int i = 0; i < 100; i++) {
-            brake.failed(here);
+            brake.recordFailure(here);
         }
-        assertThat(brake.wait(here)).isEqualTo(Duration.ofMinutes(1));
+        assertThat(brake.remainingDelay(here)).isEqualTo(Duration.ofMinutes(1));
         clock.pass(Duration.ofMinutes(1));
-        assertThat(brake.wait(here)).isZero();
-        brake.succeeded(here);
-        brake.failed(here);
-        assertThat(brake.wait(here)).isZero();
+        assertThat(brake.remainingDelay(here)).isZero();
+        brake.recordSuccess(here);
+        brake.recordFailure(here);
+        assertThat(brake.remainingDelay(here)).isZero();
     }
 
     @Test
     void tenantsCannotLogAnAdministratorOut() {
         Session anna = sessions.open("token", "anna", "operator");
-        for (int i = 0; i <= Sessions.MOST; i++) {
+        for (int i = 0; i <= Sessions.MAX_SESSIONS; i++) {
             sessions.open("token", "key" + i, Session.TENANT);
         }
         assertThat(sessions.find(anna.id(), true)).isPresent();
@@ -101,7 +101,7 @@ class SessionsTest {
     void anAccountWithManyKeysEvictsOnlyItsOwnSessions() {
         Session other = sessions.open("token", "other", Session.TENANT, "sales");
         Session first = sessions.open("token", "first", Session.TENANT, "lab");
-        for (int i = 0; i < Sessions.MOST; i++) {
+        for (int i = 0; i < Sessions.MAX_SESSIONS; i++) {
             sessions.open("token", "key" + i, Session.TENANT, "lab");
         }
         assertThat(sessions.find(other.id(), true)).isPresent();

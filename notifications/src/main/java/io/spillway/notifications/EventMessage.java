@@ -33,9 +33,9 @@ final class EventMessage {
     }
 
     static byte[] of(String region, NotificationRule rule, ObjectEvent event, Change change, Slot slot) {
-        String bucket = change.container().local();
+        String bucket = change.container().localName();
         return write(json -> {
-            json.writeStringField("EventName", "s3:" + event.title());
+            json.writeStringField("EventName", "s3:" + event.eventName());
             json.writeStringField("Key", bucket + "/" + slot.key());
             json.writeArrayFieldStart("Records");
             json.writeStartObject();
@@ -43,7 +43,7 @@ final class EventMessage {
             json.writeStringField("eventSource", "aws:s3");
             json.writeStringField("awsRegion", region);
             json.writeStringField("eventTime", TIME.format(change.time()));
-            json.writeStringField("eventName", event.title());
+            json.writeStringField("eventName", event.eventName());
             principal(json, "userIdentity", change.origin().by());
             json.writeObjectFieldStart("requestParameters");
             if (change.origin().request().isPresent()) {
@@ -99,7 +99,7 @@ final class EventMessage {
     }
 
     /** Returns S3's test event. */
-    static byte[] test(Instant now) {
+    static byte[] testEvent(Instant now) {
         return write(json -> {
             json.writeStringField("Service", "Amazon S3");
             json.writeStringField("Event", "s3:TestEvent");

@@ -35,11 +35,11 @@ import org.apache.hc.core5.util.Timeout;
  * proxy, which gets no name with a private address, the proxy resolves the name again.
  */
 public final class WebhookClient implements AutoCloseable {
-    private static final Duration CONNECT = Duration.ofSeconds(5);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     /** Limits the time from the first byte sent to the response status. */
-    static final Duration ANSWER = Duration.ofSeconds(15);
+    static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
     /** Bytes of an answer's body that are kept as a reason. */
-    private static final int REASON = 200;
+    private static final int MAX_REASON_BYTES = 200;
 
     private final Webhook webhook;
     private final Duration timeout;
@@ -52,12 +52,12 @@ public final class WebhookClient implements AutoCloseable {
     public WebhookClient(Webhook webhook, int connections, Duration timeout) {
         this.webhook = webhook;
         this.timeout = timeout;
-        ConnectionConfig connecting = ConnectionConfig.custom().setConnectTimeout(Timeout.of(CONNECT))
+        ConnectionConfig connecting = ConnectionConfig.custom().setConnectTimeout(Timeout.of(CONNECT_TIMEOUT))
                 .setSocketTimeout(Timeout.of(timeout)).build();
         this.http = HttpClients.custom()
                 .setConnectionManager(PoolingHttpClientConnectionManagerBuilder.create()
                         .setTlsSocketStrategy(DefaultClientTlsStrategy.createSystemDefault())
-                        .setDnsResolver(new CheckedAddresses(webhook.inside())).setDefaultConnectionConfig(connecting)
+                        .setDnsResolver(new CheckingResolver(webhook.inside())).setDefaultConnectionConfig(connecting)
                         .setMaxConnPerRoute(connections).setMaxConnTotal(connections).build())
                 .setDefaultRequestConfig(RequestConfig.custom().setResponseTimeout(Timeout.of(timeout)).build())
                 .setRoutePlanner(new SystemDefaultRoutePlanner(ProxySelector.getDefault()))
@@ -81,9 +81,9 @@ public final class WebhookClient implements AutoCloseable {
 
     /** Enforces an overall deadline, because the client's timeouts apply per read and a receiver may trickle bytes. */
     private void send(HttpPost request) throws IOException {
-        CompletableFuture<Boolean> late = new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toMillis(),
+        CompletableFuture<Boolean> deadline = new CompletableFuture<Boolean>().completeOnTimeout(true, timeout.toMillis(),
                 TimeUnit.MILLISECONDS);
-        CompletableFuture<Void> _ = late.thenRun(request::cancel);
+        CompletableFuture<Void> _ = deadline.thenRun(request::cancel);
         try {
             ClassicHttpResponse answer = http.executeOpen(null, request, null);
             HttpEntity body = answer.getEntity();
@@ -92,30 +92,30 @@ public final class WebhookClient implements AutoCloseable {
                 // The connection goes back to the pool, and stays open.
                 answer.close();
             } else {
-                reason = isTaken(answer) ? "" : begin(body);
+                reason = isAccepted(answer) ? "" : readReason(body);
                 request.cancel();
             }
-            if (!isTaken(answer)) {
+            if (!isAccepted(answer)) {
                 throw new IOException("it answered with status " + answer.getCode() + reason);
             }
         } catch (IOException | IllegalStateException e) {
             // A request cancelled before it connects throws IllegalStateException.
-            if (late.isDone()) {
+            if (deadline.isDone()) {
                 throw new IOException("it did not answer within " + timeout.toSeconds() + " seconds", e);
             }
             throw e;
         } finally {
-            late.cancel(false);
+            deadline.cancel(false);
         }
     }
 
-    private static boolean isTaken(ClassicHttpResponse answer) {
+    private static boolean isAccepted(ClassicHttpResponse answer) {
         return answer.getCode() / 100 == 2;
     }
 
     /** Returns the start of a response body, which usually explains the error. */
-    private static String begin(HttpEntity body) {
-        byte[] bytes = new byte[REASON];
+    private static String readReason(HttpEntity body) {
+        byte[] bytes = new byte[MAX_REASON_BYTES];
         try {
             int length = body.getContent().read(bytes);
             return length <= 0
@@ -132,13 +132,13 @@ public final class WebhookClient implements AutoCloseable {
     }
 
     /** Resolves host names, and refuses private addresses unless the operator has allowed them. */
-    public record CheckedAddresses(boolean inside) implements DnsResolver {
+    public record CheckingResolver(boolean inside) implements DnsResolver {
         @Override
         public InetAddress[] resolve(String host) throws UnknownHostException {
             InetAddress[] addresses = InetAddress.getAllByName(host);
             for (InetAddress address : addresses) {
                 if (!inside && InternalAddresses.contains(address)) {
-                    throw new InsideException(host + " is " + address.getHostAddress()
+                    throw new PrivateAddressException(host + " is " + address.getHostAddress()
                             + ", an address inside the network; to allow it, add it with --allow-private");
                 }
             }
@@ -153,17 +153,17 @@ public final class WebhookClient implements AutoCloseable {
         public void requirePermitted(String host) {
             try {
                 InetAddress[] _ = resolve(host);
-            } catch (InsideException e) {
+            } catch (PrivateAddressException e) {
                 throw new IllegalArgumentException(e.getMessage(), e);
             } catch (UnknownHostException _) {
                 // An unresolvable host cannot reach a private address.
             }
         }
 
-        private static final class InsideException extends UnknownHostException {
+        private static final class PrivateAddressException extends UnknownHostException {
             private static final long serialVersionUID = 1;
 
-            InsideException(String message) {
+            PrivateAddressException(String message) {
                 super(message);
             }
         }

@@ -51,14 +51,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class WebhookDelivery implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WebhookDelivery.class);
-    private static final int BUCKETS = 64;
-    private static final Duration TURN = Duration.ofSeconds(10);
-    private static final int AT_ONCE = 8;
+    private static final int BUCKET_PAGE_SIZE = 64;
+    private static final Duration BUCKET_TIME_SLICE = Duration.ofSeconds(10);
+    private static final int MAX_CONCURRENT_REQUESTS = 8;
     /** These constants bound the events in memory, in total and per bucket. Further events wait in the logs. */
     private static final int TOTAL_WINDOW = 65_536;
     private static final int MIN_WINDOW = 256;
     private static final int MAX_WINDOW = 5000;
-    private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private final Webhook webhook;
     private final String region;
@@ -75,31 +75,31 @@ public final class WebhookDelivery implements AutoCloseable {
     /** Why the webhook last refused an event in this round. */
     private volatile @Nullable String failure;
     /** The time of the oldest undelivered event, or null if there is none. */
-    private volatile @Nullable Instant waiting;
+    private volatile @Nullable Instant oldestPending;
     private final Thread thread;
 
     /** Receives the status of a webhook's deliveries. */
     public interface Listener {
         /** Reports events that will never be delivered. */
-        void missed(Webhook webhook, MissedEvent event);
+        void onMissed(Webhook webhook, MissedEvent event);
 
         /** Reports a round in which the webhook accepted none of the pending events. */
-        void takesNothing(Webhook webhook, String reason);
+        void onFailing(Webhook webhook, String reason);
 
-        void takesEvents(Webhook webhook);
+        void onHealthy(Webhook webhook);
 
         /** Reports the time of the oldest undelivered event, or empty if there is none. */
-        void waits(Webhook webhook, Optional<Instant> since);
+        void onBacklog(Webhook webhook, Optional<Instant> since);
     }
 
     /**
      * The timing of retries and scans.
      *
-     * @param alone how long an event may fail, while the webhook accepts others, before it is dropped
-     * @param look how often a slow round scans again for buckets with events
+     * @param giveUpAfter how long an event may fail, while the webhook accepts others, before it is dropped
+     * @param rescanInterval how often a slow round scans again for buckets with events
      */
-    public record Timeouts(Backoff retry, Duration alone, Duration look, Ticker ticker) {
-        static final Timeouts USUAL = new Timeouts(Backoff.STANDARD, Duration.ofMinutes(30), TURN, Ticker.SYSTEM);
+    public record Timeouts(Backoff retry, Duration giveUpAfter, Duration rescanInterval, Ticker ticker) {
+        static final Timeouts DEFAULT = new Timeouts(Backoff.STANDARD, Duration.ofMinutes(30), BUCKET_TIME_SLICE, Ticker.SYSTEM);
     }
 
     private static final class Event {
@@ -120,8 +120,8 @@ public final class WebhookDelivery implements AutoCloseable {
         this.log = directory.led().changeLog();
         this.listener = listener;
         this.timeouts = timeouts;
-        this.client = new WebhookClient(webhook, AT_ONCE, WebhookClient.ANSWER);
-        this.follower = NotificationRule.follower(webhook.name());
+        this.client = new WebhookClient(webhook, MAX_CONCURRENT_REQUESTS, WebhookClient.RESPONSE_TIMEOUT);
+        this.follower = NotificationRule.followerName(webhook.name());
         this.thread = Thread.ofVirtual().name("webhook " + webhook.name()).start(this::run);
     }
 
@@ -134,21 +134,21 @@ public final class WebhookDelivery implements AutoCloseable {
     }
 
     public Optional<Instant> waitingSince() {
-        return Optional.ofNullable(waiting);
+        return Optional.ofNullable(oldestPending);
     }
 
-    private boolean stops() {
+    private boolean isStopping() {
         return stop.getCount() == 0;
     }
 
     private void run() {
-        Duration pause = LOOK_EVERY;
+        Duration pause = POLL_INTERVAL;
         try {
             while (!stop.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
                 try {
                     pause = new Round().serveAll()
                             ? Duration.ZERO
-                            : LOOK_EVERY;
+                            : POLL_INTERVAL;
                 } catch (ObjectStoreException | RuntimeException e) {
                     LOG.warn("delivery to webhook {} failed; retrying", webhook.name(), e);
                     pause = timeouts.retry.longest();
@@ -172,44 +172,44 @@ public final class WebhookDelivery implements AutoCloseable {
         /** Returns whether more events may be ready to send immediately. */
         boolean serveAll() throws ObjectStoreException, InterruptedException {
             failure = null;
-            List<Deque<ContainerRef>> accounts = accounts();
-            long looked = timeouts.ticker.nanos();
+            List<Deque<ContainerRef>> accounts = pendingBucketsByAccount();
+            long lastScan = timeouts.ticker.nanos();
             while (accounts.stream().anyMatch(buckets -> !served.contains(buckets.getFirst()))) {
                 for (Deque<ContainerRef> buckets : accounts) {
-                    if (stops()) {
+                    if (isStopping()) {
                         return false;
                     }
                     serve(buckets.removeFirst());
-                    listener.waits(webhook, waitingSince());
+                    listener.onBacklog(webhook, waitingSince());
                 }
                 accounts.removeIf(Deque::isEmpty);
-                if (!accounts.isEmpty() && timeouts.ticker.since(looked).compareTo(timeouts.look) >= 0) {
-                    accounts = accounts();
-                    looked = timeouts.ticker.nanos();
+                if (!accounts.isEmpty() && timeouts.ticker.since(lastScan).compareTo(timeouts.rescanInterval) >= 0) {
+                    accounts = pendingBucketsByAccount();
+                    lastScan = timeouts.ticker.nanos();
                 }
             }
             followers.keySet().retainAll(served);
-            waiting = oldest(
+            oldestPending = oldest(
                     followers.values().stream().map(ChangeFollower::backlog).reduce(Backlog.NONE, Backlog::plus));
-            listener.waits(webhook, waitingSince());
-            if (delivered.get() > before || waiting == null) {
-                listener.takesEvents(webhook);
+            listener.onBacklog(webhook, waitingSince());
+            if (delivered.get() > before || oldestPending == null) {
+                listener.onHealthy(webhook);
             } else if (failure != null) {
-                listener.takesNothing(webhook, failure);
+                listener.onFailing(webhook, failure);
             }
             return moved;
         }
 
         /** Returns the buckets with pending events by account, unserved buckets first. */
-        private List<Deque<ContainerRef>> accounts() throws ObjectStoreException {
-            if (directory.groups().led().isEmpty()) {
+        private List<Deque<ContainerRef>> pendingBucketsByAccount() throws ObjectStoreException {
+            if (directory.groups().ledTerms().isEmpty()) {
                 return new ArrayList<>();
             }
             Set<ContainerRef> pending = new LinkedHashSet<>();
-            List<ContainerRef> page = log.pending(follower, Optional.empty(), BUCKETS);
+            List<ContainerRef> page = log.containersWithChanges(follower, Optional.empty(), BUCKET_PAGE_SIZE);
             while (!page.isEmpty()) {
                 pending.addAll(page);
-                page = log.pending(follower, Optional.of(page.getLast()), BUCKETS);
+                page = log.containersWithChanges(follower, Optional.of(page.getLast()), BUCKET_PAGE_SIZE);
             }
             Map<Optional<AccountName>, Deque<ContainerRef>> accounts = new LinkedHashMap<>();
             Stream.concat(pending.stream().filter(bucket -> !served.contains(bucket)),
@@ -227,14 +227,14 @@ public final class WebhookDelivery implements AutoCloseable {
             served.addLast(container);
             ChangeFollower<Event> bucket = followers.computeIfAbsent(container, WebhookDelivery.this::follow);
             try {
-                moved |= bucket.takeTurn(TURN);
-                if (bucket.end().isPresent()) {
+                moved |= bucket.deliverPage(BUCKET_TIME_SLICE);
+                if (bucket.finalFeed().isPresent()) {
                     followers.remove(container);
-                    if (bucket.end().get() instanceof Feed.Dropped<Change>(long position)) {
-                        beginAnew(container, position);
+                    if (bucket.finalFeed().get() instanceof Feed.Dropped<Change>(long position)) {
+                        resumeAfterGap(container, position);
                     }
-                } else if (waiting == null) {
-                    waiting = oldest(bucket.backlog());
+                } else if (oldestPending == null) {
+                    oldestPending = oldest(bucket.backlog());
                 }
             } catch (ObjectStoreException e) {
                 // Delivery continues for the other buckets.
@@ -248,17 +248,17 @@ public final class WebhookDelivery implements AutoCloseable {
     }
 
     private ChangeFollower<Event> follow(ContainerRef bucket) {
-        var limits = new ChangeFollower.Limits(AT_ONCE,
+        var limits = new ChangeFollower.Limits(MAX_CONCURRENT_REQUESTS,
                 () -> Math.clamp(TOTAL_WINDOW / followers.size(), MIN_WINDOW, MAX_WINDOW), timeouts.retry,
                 timeouts.retry);
         return new ChangeFollower<>(log, follower, bucket, new Sender(bucket), limits, timeouts.ticker);
     }
 
-    private void beginAnew(ContainerRef container, long position) throws ObjectStoreException {
+    private void resumeAfterGap(ContainerRef container, long position) throws ObjectStoreException {
         log.follow(follower, container);
         String bucket = directory.findContainer(container).map(entry -> entry.name().value()).orElse(container.value());
-        listener.missed(webhook, new MissedEvent(Instant.now(), bucket,
-                "the events of " + (log.page(container, Optional.empty(), 1).position() - position) + " changes",
+        listener.onMissed(webhook, new MissedEvent(Instant.now(), bucket,
+                "the events of " + (log.listVersions(container, Optional.empty(), 1).position() - position) + " changes",
                 "the backlog exceeded store.max-change-backlog, or the bucket was restored from a backup"));
     }
 
@@ -309,12 +309,12 @@ public final class WebhookDelivery implements AutoCloseable {
         if (refusal.isPresent()) {
             failure = refusal.get();
             Duration failing = timeouts.ticker.since(event.firstTry);
-            if (failing.compareTo(timeouts.alone) < 0 || post(EventMessage.test(Instant.now())).isPresent()) {
+            if (failing.compareTo(timeouts.giveUpAfter) < 0 || post(EventMessage.testEvent(Instant.now())).isPresent()) {
                 return Verdict.DEFERRED;
             }
             // The webhook may have recovered between the failure and the test event.
             if (post(message).isPresent()) {
-                return stops() ? Verdict.DEFERRED : giveUp(event, refusal.get(), failing);
+                return isStopping() ? Verdict.DEFERRED : giveUp(event, refusal.get(), failing);
             }
         }
         delivered.incrementAndGet();
@@ -323,16 +323,16 @@ public final class WebhookDelivery implements AutoCloseable {
 
     private synchronized Verdict giveUp(Event event, String reason, Duration failing) {
         Change change = event.change;
-        listener.missed(webhook, new MissedEvent(change.time(), change.container().value(),
-                change.event().orElseThrow().title() + " " + change.slot().orElseThrow().key(),
+        listener.onMissed(webhook, new MissedEvent(change.time(), change.container().value(),
+                change.event().orElseThrow().eventName() + " " + change.slot().orElseThrow().key(),
                 "%s; tried %d times in %s, while it accepted other events".formatted(reason, event.tries + 1,
-                        DurationText.written(failing))));
+                        DurationText.format(failing))));
         return Verdict.DEAD;
     }
 
     /** Posts a message, and returns the error if it was not accepted. */
     private Optional<String> post(byte[] message) {
-        if (stops()) {
+        if (isStopping()) {
             return Optional.of("delivery has stopped");
         }
         try {

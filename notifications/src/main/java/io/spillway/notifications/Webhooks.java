@@ -26,7 +26,7 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.engine.EventDirectory;
 import io.spillway.cluster.registry.SealedWebhooks;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
-import io.spillway.notifications.WebhookClient.CheckedAddresses;
+import io.spillway.notifications.WebhookClient.CheckingResolver;
 import io.spillway.notifications.WebhookDelivery.Timeouts;
 import io.spillway.tier.alarm.AlarmBook;
 
@@ -34,12 +34,12 @@ import io.spillway.tier.alarm.AlarmBook;
 public final class Webhooks implements AutoCloseable {
     /** A receiver's restart takes a few seconds, and should not raise an alarm. */
     private static final int FAILURES_BEFORE_ALARM = 4;
-    private static final int BUCKETS = 1000;
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+    private static final int BUCKET_PAGE_SIZE = 1000;
+    private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(2);
     /** Events normally arrive within seconds, so this much delay indicates a problem. */
-    private static final Duration LATE = Duration.ofMinutes(15);
+    private static final Duration LAG_ALARM_THRESHOLD = Duration.ofMinutes(15);
     /** Missed events this recent raise their alarm again after a restart, since nobody may have seen it. */
-    private static final Duration TOLD_AGAIN = Duration.ofDays(7);
+    private static final Duration MISSED_ALARM_WINDOW = Duration.ofDays(7);
 
     private final SealedWebhooks records;
     private final EventDirectory directory;
@@ -72,7 +72,7 @@ public final class Webhooks implements AutoCloseable {
      * @param waitingSeconds the age of the oldest undelivered event, or 0
      * @param problem why deliveries are failing
      */
-    public record Standing(Webhook webhook, long delivered, long waitingSeconds, Optional<String> problem) {}
+    public record WebhookStatus(Webhook webhook, long delivered, long waitingSeconds, Optional<String> problem) {}
 
     /** Starts delivery to all webhooks. */
     public Webhooks(SealedWebhooks records, EventDirectory directory, AlarmBook alarms, String region, Peers peers,
@@ -83,10 +83,10 @@ public final class Webhooks implements AutoCloseable {
         this.region = region;
         this.clock = clock;
         for (Webhook webhook : records.list()) {
-            records.missed(webhook.name()).stream().findFirst()
-                    .filter(event -> event.time().isAfter(clock.instant().minus(TOLD_AGAIN)))
-                    .ifPresent(event -> new Told().raise(webhook, event));
-            begin(webhook);
+            records.missedEvents(webhook.name()).stream().findFirst()
+                    .filter(event -> event.time().isAfter(clock.instant().minus(MISSED_ALARM_WINDOW)))
+                    .ifPresent(event -> new AlarmListener().raise(webhook, event));
+            startDelivery(webhook);
         }
         this.others = peers.register(WebhookCalls.class, new WebhookCalls() {
             @Override
@@ -97,59 +97,59 @@ public final class Webhooks implements AutoCloseable {
 
             @Override
             public boolean clearAlarms(String webhook) {
-                new Told().clear(webhook);
+                new AlarmListener().clear(webhook);
                 return true;
             }
         });
-        this.watch = PeriodicTask.of("webhook-reload", LOOK_EVERY, this::takeOver).start();
+        this.watch = PeriodicTask.of("webhook-reload", RELOAD_INTERVAL, this::reload).start();
     }
 
     /** Applies webhook changes made on another node, in case this node becomes the leader. */
-    private synchronized void takeOver() {
+    private synchronized void reload() {
         for (Webhook webhook : records.list()) {
             WebhookDelivery known = deliveries.get(webhook.name());
             if (known == null || !known.webhook().equals(webhook)) {
-                end(webhook.name());
-                begin(webhook);
+                stopDelivery(webhook.name());
+                startDelivery(webhook);
             }
         }
-        List.copyOf(deliveries.keySet()).stream().filter(name -> records.find(name).isEmpty()).forEach(this::end);
+        List.copyOf(deliveries.keySet()).stream().filter(name -> records.find(name).isEmpty()).forEach(this::stopDelivery);
     }
 
-    private void begin(Webhook webhook) {
+    private void startDelivery(Webhook webhook) {
         deliveries.put(webhook.name(), new WebhookDelivery(webhook,
-                directory.namespaces().region(NamespaceName.of(webhook.name()), region), directory, new Told(),
-                Timeouts.USUAL));
+                directory.namespaces().region(NamespaceName.of(webhook.name()), region), directory, new AlarmListener(),
+                Timeouts.DEFAULT));
     }
 
-    private synchronized void end(String name) {
+    private synchronized void stopDelivery(String name) {
         WebhookDelivery delivery = deliveries.remove(name);
         if (delivery != null) {
             delivery.close();
         }
-        new Told().clear(name);
+        new AlarmListener().clear(name);
     }
 
     /** Returns the status of all webhooks, sorted by name. */
-    public synchronized List<Standing> list() {
-        return records.list().stream().map(this::standing).toList();
+    public synchronized List<WebhookStatus> list() {
+        return records.list().stream().map(this::statusOf).toList();
     }
 
     /** As {@link #list}, with the deliveries of all nodes that answer. */
-    public List<Standing> listInCluster() {
-        List<Standing> all = new ArrayList<>(list());
+    public List<WebhookStatus> listInCluster() {
+        List<WebhookStatus> all = new ArrayList<>(list());
         for (Map<String, Progress> node : others.atOthers(WebhookCalls::progress)) {
             all.replaceAll(sum -> Optional.ofNullable(node.get(sum.webhook.name()))
-                    .map(more -> new Standing(sum.webhook, sum.delivered + more.delivered,
+                    .map(more -> new WebhookStatus(sum.webhook, sum.delivered + more.delivered,
                             Math.max(sum.waitingSeconds, more.waitingSeconds), sum.problem.or(more::problem)))
                     .orElse(sum));
         }
         return all;
     }
 
-    private Standing standing(Webhook webhook) {
+    private WebhookStatus statusOf(Webhook webhook) {
         Optional<WebhookDelivery> delivery = Optional.ofNullable(deliveries.get(webhook.name()));
-        return new Standing(webhook, delivery.map(WebhookDelivery::delivered).orElse(0L),
+        return new WebhookStatus(webhook, delivery.map(WebhookDelivery::delivered).orElse(0L),
                 delivery.flatMap(WebhookDelivery::waitingSince)
                         .map(since -> Math.max(0, clock.instant().getEpochSecond() - since.getEpochSecond()))
                         .orElse(0L),
@@ -162,18 +162,18 @@ public final class Webhooks implements AutoCloseable {
      * @throws IllegalArgumentException if there is no such account, the webhook belongs to another one, or its address is inside the
      *         network and that is not permitted
      */
-    public Standing put(Webhook webhook) {
+    public WebhookStatus put(Webhook webhook) {
         // Validate outside the lock, because a slow DNS lookup would block listings.
         validate(webhook);
-        return keep(webhook);
+        return save(webhook);
     }
 
     /** Refuses an address that webhooks may not have. */
     public static void validate(Webhook webhook) {
-        new CheckedAddresses(webhook.inside()).requirePermitted(webhook.url().getHost());
+        new CheckingResolver(webhook.inside()).requirePermitted(webhook.url().getHost());
     }
 
-    private synchronized Standing keep(Webhook webhook) {
+    private synchronized WebhookStatus save(Webhook webhook) {
         webhook.account().filter(account -> !account.equals(AccountName.DEFAULT)
                 && !directory.accounts().contains(account)).ifPresent(account -> {
                     throw new IllegalArgumentException("there is no account " + account
@@ -185,9 +185,9 @@ public final class Webhooks implements AutoCloseable {
                     + "; change it with --account '" + owner + "', or choose another name");
         });
         records.put(webhook);
-        end(webhook.name());
-        begin(webhook);
-        return standing(webhook);
+        stopDelivery(webhook.name());
+        startDelivery(webhook);
+        return statusOf(webhook);
     }
 
     /** Removes a webhook, unless a bucket's rules name it. */
@@ -205,21 +205,21 @@ public final class Webhooks implements AutoCloseable {
             throw new WebhookException("buckets send events to webhook " + name + ": " + String.join(", ", buckets)
                     + "; remove it from their notification configurations first");
         }
-        end(name);
+        stopDelivery(name);
         records.remove(name);
         // Deleted buckets may still hold events for this webhook.
         ChangeLog log = directory.changeLog();
-        String follower = NotificationRule.follower(name);
-        for (ContainerRef bucket : log.pending(follower, Optional.empty(), BUCKETS)) {
-            log.leave(follower, bucket);
+        String follower = NotificationRule.followerName(name);
+        for (ContainerRef bucket : log.containersWithChanges(follower, Optional.empty(), BUCKET_PAGE_SIZE)) {
+            log.unfollow(follower, bucket);
         }
     }
 
     /** Sends a test event, and clears the webhook's alarms if it is accepted. */
     public void test(String name) throws WebhookException {
-        try (WebhookClient client = new WebhookClient(require(name), 1, WebhookClient.ANSWER)) {
-            client.post(EventMessage.test(clock.instant()));
-            new Told().clear(name);
+        try (WebhookClient client = new WebhookClient(require(name), 1, WebhookClient.RESPONSE_TIMEOUT)) {
+            client.post(EventMessage.testEvent(clock.instant()));
+            new AlarmListener().clear(name);
             List<Boolean> _ = others.atOthers(node -> node.clearAlarms(name));
         } catch (IOException e) {
             throw new WebhookException("webhook " + name + " does not accept events: " + e.getMessage());
@@ -228,7 +228,7 @@ public final class Webhooks implements AutoCloseable {
 
     /** Returns the events that a webhook will never receive, newest first. */
     public List<MissedEvent> missed(String name) throws WebhookException {
-        return records.missed(require(name).name());
+        return records.missedEvents(require(name).name());
     }
 
     private Webhook require(String name) throws WebhookException {
@@ -244,10 +244,10 @@ public final class Webhooks implements AutoCloseable {
     }
 
     /** Turns delivery failures into alarms and records of missed events. */
-    private final class Told implements WebhookDelivery.Listener {
+    private final class AlarmListener implements WebhookDelivery.Listener {
         @Override
-        public void missed(Webhook webhook, MissedEvent event) {
-            records.miss(webhook.name(), event);
+        public void onMissed(Webhook webhook, MissedEvent event) {
+            records.recordMissedEvent(webhook.name(), event);
             raise(webhook, event);
         }
 
@@ -258,7 +258,7 @@ public final class Webhooks implements AutoCloseable {
         }
 
         @Override
-        public void takesNothing(Webhook webhook, String reason) {
+        public void onFailing(Webhook webhook, String reason) {
             Failures now = failures.merge(webhook.name(), new Failures(1, reason),
                     (before, _) -> new Failures(before.count + 1, reason));
             if (now.count >= FAILURES_BEFORE_ALARM) {
@@ -268,21 +268,21 @@ public final class Webhooks implements AutoCloseable {
         }
 
         @Override
-        public void takesEvents(Webhook webhook) {
+        public void onHealthy(Webhook webhook) {
             if (failures.remove(webhook.name()) != null) {
                 alarms.clear("webhook " + webhook.name());
             }
         }
 
         @Override
-        public void waits(Webhook webhook, Optional<Instant> since) {
+        public void onBacklog(Webhook webhook, Optional<Instant> since) {
             String subject = "webhook " + webhook.name() + ", late events";
-            if (since.filter(clock.instant().minus(LATE)::isAfter).isEmpty()) {
+            if (since.filter(clock.instant().minus(LAG_ALARM_THRESHOLD)::isAfter).isEmpty()) {
                 if (late.remove(webhook.name())) {
                     alarms.clear(subject);
                 }
             } else if (late.add(webhook.name())) {
-                alarms.raise(subject, "events have waited for more than " + LATE.toMinutes()
+                alarms.raise(subject, "events have waited for more than " + LAG_ALARM_THRESHOLD.toMinutes()
                         + " minutes: the webhook is unreachable, slow, or rejects the events of some buckets; see spillway webhook list");
             }
         }

@@ -37,7 +37,7 @@ class WebhookAddressTest {
             "http://169.254.169.254/latest/meta-data/"})
     void noConnectionIsMadeToAnAddressInside(String url) {
         Webhook webhook = new Webhook("inner", Optional.empty(), URI.create(url), false, Optional.empty());
-        try (WebhookClient client = new WebhookClient(webhook, 1, WebhookClient.ANSWER)) {
+        try (WebhookClient client = new WebhookClient(webhook, 1, WebhookClient.RESPONSE_TIMEOUT)) {
             assertThatThrownBy(() -> client.post(new byte[0])).isInstanceOf(IOException.class)
                     .hasMessageContaining("inside the network").hasMessageContaining("--allow-private");
         }

@@ -29,15 +29,15 @@ public record Budget(List<Limit> limits, ZoneId zone) {
     /**
      * The limit for one period.
      *
-     * @param most bytes, or money if there is a currency
+     * @param max bytes, or money if there is a currency
      * @param written the policy's text, such as {@code 200 USD}
      */
-    public record Limit(Period period, double most, Optional<String> currency, String written) {
+    public record Limit(Period period, double max, Optional<String> currency, String written) {
         /** How many more moves of one amount fit. One that exceeds the whole limit goes as a period's first, or it would never go. */
-        public double fitting(double used, double each) {
-            return used + each > most
+        public double remainingMoves(double used, double each) {
+            return used + each > max
                     ? (used == 0 ? 1 : 0)
-                    : each == 0 ? Double.POSITIVE_INFINITY : Math.max(1, Math.floor((most - used) / each));
+                    : each == 0 ? Double.POSITIVE_INFINITY : Math.max(1, Math.floor((max - used) / each));
         }
 
         @Override
@@ -47,13 +47,13 @@ public record Budget(List<Limit> limits, ZoneId zone) {
     }
 
     /** The first day of the period that this instant is in. */
-    public LocalDate begin(Limit limit, Instant instant) {
+    public LocalDate periodStart(Limit limit, Instant instant) {
         LocalDate day = instant.atZone(zone).toLocalDate();
         return limit.period() == Period.DAY ? day : day.withDayOfMonth(1);
     }
 
-    public Instant next(Limit limit, Instant instant) {
-        LocalDate begin = begin(limit, instant);
+    public Instant nextPeriodStart(Limit limit, Instant instant) {
+        LocalDate begin = periodStart(limit, instant);
         return (limit.period() == Period.DAY ? begin.plusDays(1) : begin.plusMonths(1)).atStartOfDay(zone).toInstant();
     }
 }

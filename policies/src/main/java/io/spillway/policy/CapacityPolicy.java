@@ -24,10 +24,10 @@ public final class CapacityPolicy {
                 && policy.rules().stream().allMatch(rule -> rule.isHold() || rule.pressure() != null);
     }
 
-    public static Policy below(Policy capacity, List<Policy> others) {
+    public static Policy yieldingTo(Policy capacity, List<Policy> others) {
         List<Rule> rules = new ArrayList<>(capacity.rules());
         for (Policy other : others) {
-            if (!other.applies().beside() && capacity.applies().concerns(other.applies().account())) {
+            if (!other.applies().capacityOverlay() && capacity.applies().coversAccount(other.applies().account())) {
                 // What a rule would recall at its next run must not go out first.
                 other.rules().stream().filter(rule -> rule.isHold() || rule.then() instanceof Rule.Action.Recall)
                         .forEach(rule -> borrow(rules, other, rule.name(), rule.when()));

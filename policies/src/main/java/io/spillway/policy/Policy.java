@@ -37,11 +37,11 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         Window window,
         Budget budget, Duration minStay, int brake, Protection protect, List<Rule> rules) {
     /** The default is far above a normal day's expiries, and far below those of a mistaken rule. */
-    public static final int BRAKE = 10;
+    public static final int DEFAULT_BRAKE_PERCENT = 10;
     /**
      * The name prefix of policies made from lifecycle configurations. They borrow the retention rules, but set no lock.
      */
-    public static final String LIFECYCLE = "s3-lifecycle:";
+    public static final String LIFECYCLE_PREFIX = "s3-lifecycle:";
 
     public Policy {
         rules = List.copyOf(rules);
@@ -57,10 +57,10 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
     }
 
     /** Returns a policy that holds every object in place. Site replication continues. */
-    public static Policy holding(String name, Scope applies, Optional<String> replicate, boolean strict) {
+    public static Policy holdAll(String name, Scope applies, Optional<String> replicate, boolean strict) {
         return new Policy(name, applies, replicate, strict, new Schedule.Every(Duration.ofDays(1)), Window.ALWAYS,
                 Budget.NONE,
-                Duration.ZERO, BRAKE, List.of(new Rule("frozen", Predicate.always(), new Action.Hold())));
+                Duration.ZERO, DEFAULT_BRAKE_PERCENT, List.of(new Rule("frozen", Predicate.always(), new Action.Hold())));
     }
 
     /** The policy with a namespace's prefix on its name, its account and its targets. */
@@ -69,7 +69,7 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
                 ? new Rule(rule.name(), rule.when(), new Action.Tier(QualifiedName.of(prefix, target), keep),
                         rule.pressure())
                 : rule).toList();
-        return new Policy(prefix + name, new Scope(prefix + applies.account(), applies.containers(), applies.beside()),
+        return new Policy(prefix + name, new Scope(prefix + applies.account(), applies.containers(), applies.capacityOverlay()),
                 replicate, strict,
                 run, window, budget, minStay, brake, protect.qualified(prefix), moved);
     }
@@ -86,8 +86,8 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
     }
 
     /** Returns this policy with the named capacity rules active. */
-    public Policy pressed(Set<String> names) {
-        return with(rule -> names.contains(rule.name()) ? rule.pressed() : rule);
+    public Policy withActiveCapacityRules(Set<String> names) {
+        return with(rule -> names.contains(rule.name()) ? rule.activated() : rule);
     }
 
     /** Returns this policy with each named rule restricted by its additional predicate. */
@@ -112,13 +112,13 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
     }
 
     /** Every comparison with time that decides over current versions of one container, those of holds too. */
-    public List<Predicate.ElapsedIs> timed(String account, String container) {
-        return rules.stream().flatMap(rule -> rule.when().inContainer(account, container).timed())
+    public List<Predicate.ElapsedIs> timeConditions(String account, String container) {
+        return rules.stream().flatMap(rule -> rule.when().inContainer(account, container).timeConditions())
                 .filter(time -> time.fact() != ElapsedFact.NONCURRENT_AGE).distinct().toList();
     }
 
     /** Whether any rule asks for locks, which end without a change to the object. */
-    public boolean asksForLocks() {
+    public boolean dependsOnLocks() {
         return rules.stream().flatMap(rule -> rule.when().leaves()).anyMatch(Predicate.IsLocked.class::isInstance);
     }
 
@@ -126,14 +126,14 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         return rules.stream().map(rule -> rule.pressure() == null ? rule.when() : rule.pressure().objects());
     }
 
-    /** Whether any rule asks for {@linkplain Predicate#asksForDerivedFacts derived facts}. */
-    public boolean asksForDerivedFacts() {
-        return conditions().anyMatch(Predicate::asksForDerivedFacts);
+    /** Whether any rule asks for {@linkplain Predicate#dependsOnDerivedFacts derived facts}. */
+    public boolean dependsOnDerivedFacts() {
+        return conditions().anyMatch(Predicate::dependsOnDerivedFacts);
     }
 
     /** Whether objects can become due at times that no index of a bucket shows, such as the end of a lock. */
     public boolean needsFullScans() {
-        return asksForLocks() || asksForDerivedFacts()
+        return dependsOnLocks() || dependsOnDerivedFacts()
                 || rules.stream().filter(Rule::retains).count() > 1
                 || retains() && rules.stream().anyMatch(rule -> rule.then() instanceof Action.Expire);
     }
@@ -148,12 +148,12 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
         return conditions().flatMap(Predicate::leaves).filter(leaf -> leaf.folderDepths().findAny().isPresent())
                 .map(leaf -> leaf instanceof Predicate.FolderSizeIs
                         ? Folder.Figure.SIZE
-                        : leaf.asksFor(ElapsedFact.IDLE) ? Folder.Figure.USED : Folder.Figure.WRITTEN);
+                        : leaf.dependsOn(ElapsedFact.IDLE) ? Folder.Figure.USED : Folder.Figure.WRITTEN);
     }
 
-    public boolean mayAskForReads() {
-        return asksForDerivedFacts()
-                || rules.stream().anyMatch(rule -> rule.pressure() != null || rule.when().asksFor(ElapsedFact.IDLE));
+    public boolean mayDependOnReads() {
+        return dependsOnDerivedFacts()
+                || rules.stream().anyMatch(rule -> rule.pressure() != null || rule.when().dependsOn(ElapsedFact.IDLE));
     }
 
     public boolean retains() {
@@ -161,8 +161,8 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
     }
 
     /** Whether a lock that one rule sets can change what the others say. */
-    public boolean asksForOwnLocks() {
-        return retains() && asksForLocks();
+    public boolean dependsOnOwnLocks() {
+        return retains() && dependsOnLocks();
     }
 
     /** The lock that a rule wants for one version. */
@@ -170,7 +170,7 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
 
     /** The lock that a run of this policy sets. */
     public Optional<Retained> lock(Facts facts, Instant now) {
-        return name.startsWith(LIFECYCLE) ? Optional.empty() : retention(facts, now);
+        return name.startsWith(LIFECYCLE_PREFIX) ? Optional.empty() : retention(facts, now);
     }
 
     /**
@@ -193,8 +193,8 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
     }
 
     /** Whether any rule reads user metadata or read counts. */
-    public boolean asksForMetadata() {
-        return conditions().anyMatch(Predicate::asksForMetadata) || rules.stream().anyMatch(
+    public boolean dependsOnMetadata() {
+        return conditions().anyMatch(Predicate::dependsOnMetadata) || rules.stream().anyMatch(
                 rule -> rule.then() instanceof Action.Retain retain
                         && retain.date().origin().fact() == ElapsedFact.FILE_AGE);
     }
@@ -210,9 +210,9 @@ public record Policy(String name, Scope applies, Optional<String> replicate, boo
      *
      * @param markers whether to think of delete markers that stand alone, which every rule about current versions may expire
      */
-    public boolean judgesOld(boolean markers) {
+    public boolean appliesToNoncurrent(boolean markers) {
         return rules.stream().filter(rule -> !rule.isHold())
-                .anyMatch(rule -> rule.when().asksForPlace() || rule.retains()
+                .anyMatch(rule -> rule.when().dependsOnVersionPosition() || rule.retains()
                         || rule.then() instanceof Action.Expire && (markers || rule.when().leaves().anyMatch(
                                 leaf -> leaf.equals(new Predicate.IsSet(FlagFact.DELETE_MARKER)))));
     }

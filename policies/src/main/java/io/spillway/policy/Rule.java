@@ -23,13 +23,13 @@ import org.jspecify.annotations.Nullable;
  * @param when the condition; a capacity rule matches nothing until a run activates it
  * @param pressure the watermarks of a capacity rule; null for other rules
  */
-public record Rule(String name, Predicate when, Action then, @Nullable Pressure pressure) {
+public record Rule(String name, Predicate when, Action then, @Nullable CapacityTrigger pressure) {
     public Rule(String name, Predicate when, Action then) {
         this(name, when, then, null);
     }
 
     /** Creates a rule that moves objects only to free space. */
-    public static Rule underPressure(String name, Pressure pressure, Action then) {
+    public static Rule capacityRule(String name, CapacityTrigger pressure, Action then) {
         return new Rule(name, Predicate.never(), then, pressure);
     }
 
@@ -74,15 +74,15 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
      * Holds and retention apply to all versions. Other rules apply only to current ones, unless their condition refers
      * to the version's position.
      */
-    public boolean judges(Facts.Place place) {
-        return place.isCurrent() || isHold() || retains() || when.asksForPlace();
+    public boolean appliesTo(Facts.Place place) {
+        return place.isCurrent() || isHold() || retains() || when.dependsOnVersionPosition();
     }
 
     /** Whether it matches an object. One that waits for a version to be replaced is false for a current one, not unknown. */
     public Truth matches(MemoryEvaluation object) {
         Facts.Place place = object.facts().place();
-        Truth truth = judges(place) ? when.accept(object) : Truth.FALSE;
-        return truth == Truth.UNKNOWN && place.isCurrent() && when.asksFor(ElapsedFact.NONCURRENT_AGE)
+        Truth truth = appliesTo(place) ? when.accept(object) : Truth.FALSE;
+        return truth == Truth.UNKNOWN && place.isCurrent() && when.dependsOn(ElapsedFact.NONCURRENT_AGE)
                 ? Truth.FALSE
                 : truth;
     }
@@ -96,23 +96,23 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
         };
         return new Rule(name, UnicodeMatch.apply(when, bias), then, pressure == null
                 ? null
-                : new Pressure(pressure.from(), pressure.until(), UnicodeMatch.apply(pressure.objects(), bias)));
+                : new CapacityTrigger(pressure.from(), pressure.until(), UnicodeMatch.apply(pressure.objects(), bias)));
     }
 
     /** Returns this capacity rule in its active form. */
-    Rule pressed() {
+    Rule activated() {
         return pressure == null ? this : new Rule(name, pressure.objects(), then, pressure);
     }
 
     /** Restricts a tiering rule to objects of at least this age. Other rules are returned unchanged. */
-    public Rule after(Duration minStay) {
+    public Rule withMinStay(Duration minStay) {
         if (minStay.isZero() || !(then instanceof Action.Tier)) {
             return this;
         }
         Predicate stayed = new Predicate.ElapsedIs(ElapsedFact.AGE, Relation.GREATER_OR_EQUAL, minStay);
         return pressure == null
                 ? new Rule(name, Predicate.and(List.of(when, stayed)), then)
-                : underPressure(name, new Pressure(pressure.from(), pressure.until(), Predicate.and(List.of(pressure
+                : capacityRule(name, new CapacityTrigger(pressure.from(), pressure.until(), Predicate.and(List.of(pressure
                         .objects(), stayed))), then);
     }
 
@@ -134,7 +134,7 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
          */
         record Tier(String target, Duration keepLocal) implements Action {
             /** Tiers to a pair of targets, whose order does not matter. */
-            public static Tier both(List<String> pair, Duration keepLocal) {
+            public static Tier toPair(List<String> pair, Duration keepLocal) {
                 return new Tier(String.join("+", pair.stream().sorted().toList()), keepLocal);
             }
 
@@ -146,7 +146,7 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
             @Override
             public String toString() {
                 return "tier to " + target
-                        + (keepLocal.isZero() ? "" : ", local for " + DurationText.written(keepLocal));
+                        + (keepLocal.isZero() ? "" : ", local for " + DurationText.format(keepLocal));
             }
         }
 
@@ -210,7 +210,7 @@ public record Rule(String name, Predicate when, Action then, @Nullable Pressure 
 
             @Override
             public String toString() {
-                return "retain in " + mode + " mode until " + date.written(DurationText::written);
+                return "retain in " + mode + " mode until " + date.format(DurationText::format);
             }
         }
 

@@ -38,7 +38,7 @@ public sealed interface Schedule {
 
         @Override
         public String toString() {
-            return "every " + DurationText.written(interval);
+            return "every " + DurationText.format(interval);
         }
     }
 

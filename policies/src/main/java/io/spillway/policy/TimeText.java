@@ -94,7 +94,7 @@ public final class TimeText {
         double millis = AMOUNT.matcher(text).results().mapToDouble(amount -> Double.parseDouble(amount.group(1))
                 * DurationText.parse("1" + amount.group(2).charAt(0)).orElseThrow().toMillis()).sum();
         return Optional.of(Duration.ofMillis(Math.round(millis)))
-                .filter(sum -> sum.compareTo(DurationText.LONGEST) <= 0);
+                .filter(sum -> sum.compareTo(DurationText.MAX_DURATION) <= 0);
     }
 
     private static Instant parseCalendar(String text, ZonedDateTime now) {

@@ -22,19 +22,19 @@ public record Window(Weekdays days, LocalTime from, LocalTime to, ZoneId zone) {
     private record Opening(Instant from, Instant until) {}
 
     public boolean isOpen(Instant instant) {
-        return opens(instant).equals(instant);
+        return nextOpenTime(instant).equals(instant);
     }
 
     /** The first instant, from the given one on, at which the window is open: the given one itself if it is open then. */
-    public Instant opens(Instant instant) {
+    public Instant nextOpenTime(Instant instant) {
         // Start two days early: one for a window that spans midnight, and one for a clock that is set back over it.
         return Stream.iterate(instant.atZone(zone).toLocalDate().minusDays(2), date -> date.plusDays(1)).filter(
-                date -> days.days().contains(date.getDayOfWeek())).map(this::on).filter(
+                date -> days.days().contains(date.getDayOfWeek())).map(this::openingOn).filter(
                         opening -> opening.until().isAfter(instant) && opening.until().isAfter(opening.from()))
                 .findFirst().map(opening -> opening.from().isAfter(instant) ? opening.from() : instant).orElseThrow();
     }
 
-    private Opening on(LocalDate date) {
+    private Opening openingOn(LocalDate date) {
         LocalDate end = to.isAfter(from) ? date : date.plusDays(1);
         return new Opening(Schedule.instant(date, from, zone), Schedule.instant(end, to, zone));
     }

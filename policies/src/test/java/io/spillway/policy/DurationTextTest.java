@@ -14,7 +14,7 @@ class DurationTextTest {
             "25h, PT25H, 1 day 1 hour", "7d, PT168H, 7 days", "1y, P365D, 365 days", "100y, P36500D, 36500 days"})
     void aDurationIsReadAndWrittenAsPeopleDo(String text, Duration duration, String written) {
         assertThat(DurationText.parse(text)).contains(duration);
-        assertThat(DurationText.written(duration)).isEqualTo(written);
+        assertThat(DurationText.format(duration)).isEqualTo(written);
     }
 
     @ParameterizedTest

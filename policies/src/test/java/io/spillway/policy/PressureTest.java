@@ -31,20 +31,20 @@ class PressureTest {
 
     @Test
     void aRuleThatBeganToMakeRoomGoesOnUntilThereIsEnough() {
-        Pressure pressure = VERSION.policy().rules().getFirst().pressure();
+        CapacityTrigger pressure = VERSION.policy().rules().getFirst().pressure();
 
         assertThat(pressure.isOn(new PoolUse(1000, 200), false)).isFalse();
         assertThat(pressure.isOn(new PoolUse(1000, 149), false)).isTrue();
         assertThat(pressure.isOn(new PoolUse(1000, 200), true)).isTrue();
         assertThat(pressure.isOn(new PoolUse(1000, 251), true)).isFalse();
-        assertThat(pressure.excess(new PoolUse(1000, 100))).isEqualTo(150);
-        assertThat(pressure.excess(new PoolUse(1000, 300))).isNegative();
+        assertThat(pressure.bytesToFree(new PoolUse(1000, 100))).isEqualTo(150);
+        assertThat(pressure.bytesToFree(new PoolUse(1000, 300))).isNegative();
     }
 
     @Test
     void itMatchesOnlyWhileItMakesRoom() {
         Instant later = CREATED.plus(Duration.ofDays(8));
-        PolicyVersion pressed = new PolicyVersion(VERSION.policy().pressed(Set.of("room")), 7);
+        PolicyVersion pressed = new PolicyVersion(VERSION.policy().withActiveCapacityRules(Set.of("room")), 7);
 
         assertThat(Evaluator.evaluate(VERSION, FACTS, later).action()).contains(new Action.Tier("deep", Duration.ZERO));
         assertThat(Evaluator.evaluate(pressed, FACTS, later).action()).contains(new Action.Tier("warm", Duration.ZERO));
@@ -53,7 +53,7 @@ class PressureTest {
     @Test
     void noRuleMovesAnObjectOutBeforeItHasStayedLongEnough() {
         Instant stayed = CREATED.plus(Duration.ofDays(7));
-        PolicyVersion pressed = new PolicyVersion(VERSION.policy().pressed(Set.of("room")), 7);
+        PolicyVersion pressed = new PolicyVersion(VERSION.policy().withActiveCapacityRules(Set.of("room")), 7);
 
         for (PolicyVersion version : Set.of(VERSION, pressed)) {
             assertThat(Evaluator.evaluate(version, FACTS, stayed.minusNanos(1)).action()).isEmpty();

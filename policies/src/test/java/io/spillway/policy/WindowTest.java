@@ -39,7 +39,7 @@ class WindowTest {
     void aWindowFollowsTheClockOnTheWall(String days, LocalTime from, LocalTime to, Instant asked, Instant opens) {
         Window window = new Window(Weekdays.parse(days).orElseThrow(), from, to, PARIS);
 
-        assertThat(window.opens(asked)).isEqualTo(opens);
+        assertThat(window.nextOpenTime(asked)).isEqualTo(opens);
         assertThat(window.isOpen(asked)).isEqualTo(asked.equals(opens));
         assertThat(window.isOpen(opens)).isTrue();
     }

@@ -39,45 +39,45 @@ final class PeerOutageAlarm {
     /**
      * Runs work that needs the peer. If the peer is unreachable, the error reports that rather than the failed call.
      */
-    <T> T during(Site site, Work<T> work) throws IOException {
+    <T> T runWithPeer(Site site, Work<T> work) throws IOException {
         // Wait briefly, because this machine may have just resumed from sleep.
-        long end = System.nanoTime() + SiteRoles.ASKING.toNanos();
-        Optional<String> silent = now(site);
+        long end = System.nanoTime() + SiteRoles.PEER_PROBE_TIMEOUT.toNanos();
+        Optional<String> silent = currentOutage(site);
         while (silent.isPresent()) {
-            if (System.nanoTime() > end || !Waits.sleep(Intervals.PAUSE)) {
+            if (System.nanoTime() > end || !Waits.sleep(Intervals.POLL)) {
                 throw new IOException("site " + site.name() + " " + silent.get());
             }
-            silent = now(site);
+            silent = currentOutage(site);
         }
         Instant asked = clock.instant();
         try {
             return work.run();
         } catch (IOException e) {
-            if (last().isBefore(asked)) {
-                throw new IOException("site " + site.name() + " " + text(site, Optional.ofNullable(e.getMessage())), e);
+            if (lastContact().isBefore(asked)) {
+                throw new IOException("site " + site.name() + " " + describeOutage(site, Optional.ofNullable(e.getMessage())), e);
             }
             throw e;
         }
     }
 
     /** Returns the outage message, which follows the peer's name, or empty while the peer responds. */
-    Optional<String> now(Site site) {
-        return longerThan(timeout, site);
+    Optional<String> currentOutage(Site site) {
+        return outageLongerThan(timeout, site);
     }
 
     /** Returns the outage message if the peer has been silent for longer than the given time. */
-    Optional<String> longerThan(Duration time, Site site) {
-        return last().plus(time).isBefore(clock.instant())
-                ? Optional.of(text(site, problem.get()))
+    Optional<String> outageLongerThan(Duration time, Site site) {
+        return lastContact().plus(time).isBefore(clock.instant())
+                ? Optional.of(describeOutage(site, problem.get()))
                 : Optional.empty();
     }
 
-    private Instant last() {
-        return roles.heard().orElse(begun);
+    private Instant lastContact() {
+        return roles.lastContact().orElse(begun);
     }
 
-    private String text(Site site, Optional<String> reason) {
-        String since = "has not answered since " + SiteRoles.second(last()) + reason.map(why -> ": " + why).orElse("");
+    private String describeOutage(Site site, Optional<String> reason) {
+        String since = "has not answered since " + SiteRoles.truncateToSeconds(lastContact()) + reason.map(why -> ": " + why).orElse("");
         return switch (site.role()) {
             case WRITES ->
                 since + ". Clients write here as before, and changes are queued for it. Check whether it runs and "

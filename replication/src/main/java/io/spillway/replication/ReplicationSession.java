@@ -66,19 +66,19 @@ import org.slf4j.LoggerFactory;
 /** The session between two paired sites: heartbeats, the primary's change stream, and role changes. */
 final class ReplicationSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicationSession.class);
-    private static final String SAY = PeerCall.PREFIX + "say";
-    private static final String LISTEN = PeerCall.PREFIX + "listen";
-    private static final String FETCH = PeerCall.PREFIX + "fetch";
-    private static final Duration ANSWER = Duration.ofSeconds(30);
+    private static final String REQUEST_PATH = PeerCall.PREFIX + "say";
+    private static final String POLL_PATH = PeerCall.PREFIX + "listen";
+    private static final String BULK_POLL_PATH = PeerCall.PREFIX + "fetch";
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
     /** The longest wait between rounds while nothing changes, which bounds the age of an idle pair's recovery point. */
-    private static final Duration REST = Duration.ofMillis(500);
+    private static final Duration IDLE_WAIT = Duration.ofMillis(500);
     /** A short delay after an idle period lets further changes share the first one's batch. */
-    private static final Duration GATHERING = Duration.ofMillis(20);
+    private static final Duration BATCH_DELAY = Duration.ofMillis(20);
 
-    private final SiteContext members;
+    private final SiteContext siteContext;
     private final SealedSites sites;
     private final PairKey key;
-    private final Optional<PeerSiteClient> dialled;
+    private final Optional<PeerSiteClient> peerClient;
     private final LongPollLink awaited;
     private final BulkPolls bulk;
     private final Optional<BulkPollers> pollers;
@@ -90,11 +90,11 @@ final class ReplicationSession implements AutoCloseable {
     private final TargetClaims claims;
     private final SiteTimeline timeline;
     private final DivergentWrites leftBehind;
-    private final PeerOutageAlarm silence;
+    private final PeerOutageAlarm outageAlarm;
     private final SiteAlarms alarms;
-    private final SwitchoverCheck lastComparison;
+    private final SwitchoverCheck switchoverCheck;
     private final FailoverDrill drill;
-    private final RetainedCopies copies;
+    private final RetainedReplicas copies;
     private final Link link;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final AtomicLong polledRequests = new AtomicLong();
@@ -103,43 +103,43 @@ final class ReplicationSession implements AutoCloseable {
     private Message.Age accountsAsOf = new Message.Age(0, 0);
     private Predicate<AccountName> replicatedAccounts = _ -> false;
 
-    /** @param doubt how long the stored roles count as unconfirmed */
-    ReplicationSession(SiteContext members, Site site, ChangeSender.Timeouts timeouts, Duration doubt) {
-        this.members = members;
-        this.sites = members.sites();
-        this.key = new PairKey(site.secret(), members.random());
-        this.dialled = site.endpoints().isEmpty()
+    /** @param confirmationTimeout how long the stored roles count as unconfirmed */
+    ReplicationSession(SiteContext siteContext, Site site, ChangeSender.Timeouts timeouts, Duration confirmationTimeout) {
+        this.siteContext = siteContext;
+        this.sites = siteContext.sites();
+        this.key = new PairKey(site.secret(), siteContext.random());
+        this.peerClient = site.endpoints().isEmpty()
                 ? Optional.empty()
                 : Optional.of(new PeerSiteClient(site.endpoints(), key));
-        this.awaited = new LongPollLink(members.random().nextLong());
-        this.bulk = new BulkPolls(awaited, threads, members.random().nextLong());
-        this.pollers = dialled
-                .map(peer -> new BulkPollers(peer, PeerCall.path(FETCH, members.namespace()), this::hear, threads));
-        this.timeline = new SiteTimeline(members);
-        Link link = timeline.guard(dialled.isPresent() ? said -> call(said, timeouts.answer()) : bulk);
-        members.node().arriving().forget(container -> !members.isForeign(container));
-        this.receiver = new ChangeReceiver(members.namespace(), members.node(), members.keys(),
-                new PointerVerifier(members.targets().chunks(), threads), members.targets());
-        this.replica = new SettingsReplica(members, site, () -> receiver.followingAccounts(List.of()));
-        this.settings = new SettingsSync(members, replica, link);
-        this.claims = new TargetClaims(members, replica);
-        this.replicator = new Replicator(members, link, receiver, settings, timeouts, threads);
-        this.leftBehind = new DivergentWrites(members, this::sayAfterSettings, replicator::hasGoneBack);
-        this.roles = new SiteRoles(members, site, replicator, leftBehind, claims, timeline, timeouts.silence(), doubt);
+        this.awaited = new LongPollLink(siteContext.random().nextLong());
+        this.bulk = new BulkPolls(awaited, threads, siteContext.random().nextLong());
+        this.pollers = peerClient
+                .map(peer -> new BulkPollers(peer, PeerCall.path(BULK_POLL_PATH, siteContext.namespace()), this::handleRequest, threads));
+        this.timeline = new SiteTimeline(siteContext);
+        Link link = timeline.guard(peerClient.isPresent() ? said -> call(said, timeouts.answer()) : bulk);
+        siteContext.node().arriving().discardUncommitted(container -> !siteContext.isForeign(container));
+        this.receiver = new ChangeReceiver(siteContext.namespace(), siteContext.node(), siteContext.keys(),
+                new PointerVerifier(siteContext.targets().chunks(), threads), siteContext.targets());
+        this.replica = new SettingsReplica(siteContext, site, () -> receiver.followingAccounts(List.of()));
+        this.settings = new SettingsSync(siteContext, replica, link);
+        this.claims = new TargetClaims(siteContext, replica);
+        this.replicator = new Replicator(siteContext, link, receiver, settings, timeouts, threads);
+        this.leftBehind = new DivergentWrites(siteContext, this::sendAfterSettings, replicator::hasPeerRolledBack);
+        this.roles = new SiteRoles(siteContext, site, replicator, leftBehind, claims, timeline, timeouts.silence(), confirmationTimeout);
         this.link = link;
-        this.copies = new RetainedCopies(members, link, roles, replicator);
-        this.drill = new FailoverDrill(members, replica, threads);
-        this.silence = new PeerOutageAlarm(roles, members.clock(), timeouts.silence(),
+        this.copies = new RetainedReplicas(siteContext, link, roles, replicator);
+        this.drill = new FailoverDrill(siteContext, replica, threads);
+        this.outageAlarm = new PeerOutageAlarm(roles, siteContext.clock(), timeouts.silence(),
                 () -> Optional.ofNullable(problem));
-        this.alarms = new SiteAlarms(members, roles, replicator, leftBehind, settings, silence);
-        this.lastComparison = new SwitchoverCheck(this::verify, replicator::missing, threads);
-        threads.execute(() -> untilClosed(link));
+        this.alarms = new SiteAlarms(siteContext, roles, replicator, leftBehind, settings, outageAlarm);
+        this.switchoverCheck = new SwitchoverCheck(this::verify, replicator::missingBuckets, threads);
+        threads.execute(() -> runUntilClosed(link));
         threads.execute(alarms::watch);
         threads.execute(claims::run);
         threads.execute(leftBehind.changes()::mergeLocks);
-        if (dialled.isPresent()) {
+        if (peerClient.isPresent()) {
             for (int i = 0; i < LongPollLink.POLLERS; i++) {
-                threads.execute(this::listen);
+                threads.execute(this::pollForRequests);
             }
         }
     }
@@ -154,38 +154,38 @@ final class ReplicationSession implements AutoCloseable {
 
     private Answered call(Said said, Duration timeout) throws IOException {
         Answered answer = MessageFormat.decode(
-                dialled.orElseThrow().call(PeerCall.path(SAY, members.namespace()), timeout,
+                peerClient.orElseThrow().call(PeerCall.path(REQUEST_PATH, siteContext.namespace()), timeout,
                         MessageFormat.encode(said)),
                 Answered.class);
-        roles.hearNow();
+        roles.recordContact();
         return answer;
     }
 
     /** A function that the former primary had not sent may mask the objects that it had not sent. */
-    private Answered sayAfterSettings(Said said) throws IOException {
+    private Answered sendAfterSettings(Said said) throws IOException {
         if (said instanceof Message.ReadLeft && !settings.hasCompared(roles.site())) {
             changeSettings(SettingsSync::compare);
         }
-        return link.say(said);
+        return link.send(said);
     }
 
-    private void untilClosed(Link link) {
-        DirectoryStream stream = members.directory().stream();
+    private void runUntilClosed(Link link) {
+        DirectoryStream stream = siteContext.directory().stream();
         while (!threads.isShutdown()) {
             long seen = stream.lastChange();
-            Duration pause = Intervals.PAUSE;
+            Duration pause = Intervals.POLL;
             Duration rest = Duration.ZERO;
             try {
-                if (round(link)) {
-                    rest = REST;
-                    pause = GATHERING;
+                if (runRound(link)) {
+                    rest = IDLE_WAIT;
+                    pause = BATCH_DELAY;
                 }
                 problem = null;
             } catch (IOException | ObjectStoreException e) {
                 problem = e.getMessage();
                 pause = Intervals.RETRY;
             } catch (RuntimeException e) {
-                if (!threads.isShutdown() && members.directory().leads()) {
+                if (!threads.isShutdown() && siteContext.directory().isLeader()) {
                     LOG.error("replication failed because of an internal error; retrying", e);
                     problem = "an internal error, see the appliance's log: " + e;
                 }
@@ -199,44 +199,44 @@ final class ReplicationSession implements AutoCloseable {
 
 
     /** Runs one round, and returns whether there is nothing to send until the next local change. */
-    private boolean round(Link link) throws IOException, ObjectStoreException {
-        members.node().arriving().expire();
-        roles.settle();
+    private boolean runRound(Link link) throws IOException, ObjectStoreException {
+        siteContext.node().arriving().expireIdle();
+        roles.applyRole();
         return switch (roles.site().role()) {
-            case WRITES -> tell(link);
+            case WRITES -> runPrimaryRound(link);
             case HANDS_OVER -> {
                 roles.handOver(link);
                 yield false;
             }
-            case RESTORED -> throw new IOException(SiteRoles.restored(roles.site()));
+            case RESTORED -> throw new IOException(SiteRoles.restoredMessage(roles.site()));
             // The secondary only responds to requests.
             case FOLLOWS -> true;
         };
     }
 
-    private boolean tell(Link link) throws IOException, ObjectStoreException {
-        Instant now = members.clock().instant();
-        if (lastBeat.plus(Intervals.BEAT).isBefore(now)) {
-            Optional<Message.Finding> finding = lastComparison.finding();
-            Message.Heard other = roles.hear(link.say(roles.beat(finding)));
+    private boolean runPrimaryRound(Link link) throws IOException, ObjectStoreException {
+        Instant now = siteContext.clock().instant();
+        if (lastBeat.plus(Intervals.HEARTBEAT).isBefore(now)) {
+            Optional<Message.Finding> finding = switchoverCheck.finding();
+            Message.Heard other = roles.handle(link.send(roles.newHeartbeat(finding)));
             timeline.ifPeerReverted(() -> {
                 replicator.resendLost();
-                roles.completeUpTo(Instant.EPOCH);
+                roles.setRecoveryPoint(Instant.EPOCH);
             });
-            replicator.readable(other.readable());
+            replicator.setPeerTargets(other.readable());
             lastBeat = now;
-            if (lastComparison.allows(other.wish(), finding) && replicator.isReady(roles.complete())) {
-                roles.seal();
+            if (switchoverCheck.allows(other.wish(), finding) && replicator.isReadyForSwitchover(roles.recoveryPoint())) {
+                roles.beginSwitchover();
             }
         }
         Site site = roles.site();
         if (site.role() == Role.WRITES) {
-            Instant complete = replicator.round(site);
+            Instant complete = replicator.runRound(site);
             if (!settings.isSending()) {
-                roles.completeUpTo(complete);
+                roles.setRecoveryPoint(complete);
             }
         }
-        return replicator.isQuiet();
+        return replicator.isIdle();
     }
 
 
@@ -245,23 +245,23 @@ final class ReplicationSession implements AutoCloseable {
     }
 
     /** Handles a call from the peer site, which has already been authenticated and checked for replay. */
-    ByteBuffer[] answer(String path, ByteBuffer message) throws IOException {
+    ByteBuffer[] handleCall(String path, ByteBuffer message) throws IOException {
         if (roles.site().role() == Role.RESTORED) {
             throw new IOException("the other site was restored from a backup, and waits for an operator");
         }
-        roles.hearNow();
+        roles.recordContact();
         return switch (PeerCall.operation(path)) {
-            case SAY -> MessageFormat.encode(hear(MessageFormat.decode(message, Said.class)));
-            case FETCH -> bulk.answer(message);
-            case LISTEN -> {
-                roles.hearFollower();
-                yield MessageFormat.encode(awaited.listen(MessageFormat.decodeNumbered(message, Answered.class)));
+            case REQUEST_PATH -> MessageFormat.encode(handleRequest(MessageFormat.decode(message, Said.class)));
+            case BULK_POLL_PATH -> bulk.handlePoll(message);
+            case POLL_PATH -> {
+                roles.markPeerSecondary();
+                yield MessageFormat.encode(awaited.handlePoll(MessageFormat.decodeNumbered(message, Answered.class)));
             }
             default -> throw new IOException("the other site asks for " + path + ", which this release does not know");
         };
     }
 
-    private void listen() {
+    private void pollForRequests() {
         Optional<Numbered<Answered>> reply = Optional.empty();
         long awaited = 0;
         while (!threads.isShutdown()) {
@@ -272,19 +272,19 @@ final class ReplicationSession implements AutoCloseable {
                             .encode(System.nanoTime() - awaited < 0 ? reply : Optional.empty());
                     long before = polledRequests.get();
                     Optional<Numbered<Said>> heard = MessageFormat
-                            .decodeNumbered(dialled.orElseThrow().call(PeerCall.path(LISTEN, members.namespace()),
-                                    ANSWER, last), Said.class);
-                    roles.hearNow();
+                            .decodeNumbered(peerClient.orElseThrow().call(PeerCall.path(POLL_PATH, siteContext.namespace()),
+                                    RESPONSE_TIMEOUT, last), Said.class);
+                    roles.recordContact();
                     if (heard.isPresent()) {
                         polledRequests.incrementAndGet();
                     } else if (polledRequests.get() == before) {
                         // A primary would have sent a heartbeat to one of the pollers.
-                        roles.hearFollower();
+                        roles.markPeerSecondary();
                     }
                     reply = Optional.empty();
                     awaited = System.nanoTime() + LongPollLink.TIMEOUT.toNanos();
-                    reply = heard.map(said -> new Numbered<>(said.number(), hear(said.message())));
-                } else if (!Waits.sleep(Intervals.BEAT)) {
+                    reply = heard.map(said -> new Numbered<>(said.number(), handleRequest(said.message())));
+                } else if (!Waits.sleep(Intervals.HEARTBEAT)) {
                     return;
                 }
             } catch (IOException | RuntimeException e) {
@@ -296,56 +296,56 @@ final class ReplicationSession implements AutoCloseable {
         }
     }
 
-    private Answered hear(Said said) {
+    private Answered handleRequest(Said said) {
         try {
             return switch (said) {
-                case Message.Beat beat -> roles.hear(beat);
-                case Message.Offer offer -> roles.hear(offer);
+                case Message.Beat beat -> roles.handle(beat);
+                case Message.Offer offer -> roles.handle(offer);
                 case Said _ when roles.site().role() != Role.FOLLOWS -> new Message.Failed(
                         "the other site is also a primary, in epoch " + roles.site().epoch());
-                case Said _ when !NamespaceCheck.allows(members, said) ->
-                    new Message.Failed("the sites are paired for namespace " + members.namespace() + " only");
+                case Said _ when !NamespaceCheck.allows(siteContext, said) ->
+                    new Message.Failed("the sites are paired for namespace " + siteContext.namespace() + " only");
                 case Message.Accounts accounts -> {
                     leftBehind.changes().settleKnown(accounts.containers());
-                    yield take(accounts);
+                    yield applyUpdate(accounts);
                 }
-                case Message.Functions functions -> take(functions);
-                case Message.Settings(var request) -> new Message.Settings(replica.answer(request));
-                case Message.Where(ContainerRef container) -> receiver.where(container);
+                case Message.Functions functions -> applyUpdate(functions);
+                case Message.Settings(var request) -> new Message.Settings(replica.handle(request));
+                case Message.Where(ContainerRef container) -> receiver.reportState(container);
                 case Message.Take(ContainerRef container, var section, var targets) -> {
-                    Answered stands = receiver.take(container, section, targets);
+                    Answered stands = receiver.receive(container, section, targets);
                     leftBehind.recount(container);
                     yield stands;
                 }
-                case Message.Places places -> receiver.take(places);
+                case Message.Places places -> receiver.receive(places);
                 case Message.TargetKeys(String keys) -> {
-                    members.targets().takeKeys(keys, receiver.followingAccounts(List.of()));
+                    siteContext.targets().importKeys(keys, receiver.followingAccounts(List.of()));
                     yield new Message.Here(0);
                 }
                 case Message.Compare(ContainerRef container, var check) -> receiver.compare(container, check);
                 case Message.GoBack(ContainerRef container, long position) -> {
-                    Answered stands = receiver.goBack(container, position);
+                    Answered stands = receiver.rollBackTo(container, position);
                     leftBehind.count(container);
                     yield stands;
                 }
-                case Message.Bytes bytes -> receiver.take(bytes);
-                case Message.Pieces pieces -> receiver.take(pieces);
+                case Message.Bytes bytes -> receiver.receive(bytes);
+                case Message.Pieces pieces -> receiver.receive(pieces);
                 case Message.Preview preview -> receiver.preview(preview);
                 case Message.StartFetching _ -> {
                     pollers.ifPresent(BulkPollers::start);
                     yield new Message.Here(0);
                 }
-                case Message.Lend wanted -> receiver.lend(wanted);
-                case Message.LendBytes wanted when receiver.isShared(wanted.container()) -> replicator.lend(wanted);
+                case Message.Lend wanted -> receiver.readForBackfill(wanted);
+                case Message.LendBytes wanted when receiver.isShared(wanted.container()) -> replicator.readForBackfill(wanted);
                 case Message.LendBytes _ -> new Message.Failed("the bucket is not shared");
-                case Message.BeginDrill(long number) -> new Message.Drilled(drill.of(number, roles.complete()));
-                case Message.LookAtCopies asked -> copies.answer(asked);
-                case Message.ListLeft wanted -> leftBehind.answer(wanted);
+                case Message.BeginDrill(long number) -> new Message.Drilled(drill.startOrPoll(number, roles.recoveryPoint()));
+                case Message.LookAtCopies asked -> copies.verifyReplicas(asked);
+                case Message.ListLeft wanted -> leftBehind.handle(wanted);
                 case Message.ListChanges(var wanted, var after) ->
                     new Message.ChangePage(leftBehind.changes().page(wanted, after));
                 case Message.SettleChanges request -> leftBehind.changes().settle(request);
-                case Message.ReadLeft wanted -> leftBehind.answer(wanted);
-                case Message.DropLeft wanted -> leftBehind.answer(wanted);
+                case Message.ReadLeft wanted -> leftBehind.handle(wanted);
+                case Message.DropLeft wanted -> leftBehind.handle(wanted);
             };
         } catch (IOException | ObjectStoreException | RuntimeException e) {
             LOG.warn("a request of the other site failed", e);
@@ -357,55 +357,55 @@ final class ReplicationSession implements AutoCloseable {
      * Applies the primary's accounts. A delayed message is rejected, because it would restore what has been removed
      * since.
      */
-    private synchronized Answered take(Message.Accounts accounts) throws IOException, ObjectStoreException {
+    private synchronized Answered applyUpdate(Message.Accounts accounts) throws IOException, ObjectStoreException {
         // Settle the roles first, so that an unreplicated bucket is not mistaken for one that the primary deleted.
-        roles.settle();
+        roles.applyRole();
         if (accounts.as().isBefore(accountsAsOf)) {
             return new Message.Failed("a newer update of the accounts has already arrived");
         }
         accountsAsOf = accounts.as();
-        replicator.chosen().keepOwn();
+        replicator.replicatedBuckets().markLocal();
         if (accounts.targetKeys().isPresent()) {
-            members.targets().takeKeys(accounts.targetKeys().get(), receiver.followingAccounts(List.of()));
+            siteContext.targets().importKeys(accounts.targetKeys().get(), receiver.followingAccounts(List.of()));
         }
-        sites.change(same -> same.buckets().equals(accounts.patterns()) && same.strict().equals(accounts.strict())
+        sites.update(same -> same.buckets().equals(accounts.patterns()) && same.strict().equals(accounts.strict())
                 ? same
-                : same.getting(accounts.patterns()).inOrder(accounts.strict()));
-        Answered adopted = receiver.take(accounts);
+                : same.withBuckets(accounts.patterns()).withStrictOrder(accounts.strict()));
+        Answered adopted = receiver.receive(accounts);
         if (accounts.identities().isPresent()) {
             replicatedAccounts = receiver.followingAccounts(accounts.containers());
-            members.identities().takeOver(accounts.identities().get(), replicatedAccounts);
+            siteContext.identities().replaceDocuments(accounts.identities().get(), replicatedAccounts);
         }
         return adopted;
     }
 
-    private synchronized Answered take(Message.Functions functions) throws ObjectStoreException {
+    private synchronized Answered applyUpdate(Message.Functions functions) throws ObjectStoreException {
         return functions.as().equals(accountsAsOf)
-                ? FunctionSync.receive(members.functions(), functions, replicatedAccounts)
+                ? FunctionSync.receive(siteContext.functions(), functions, replicatedAccounts)
                 : new Message.Failed("the standby needs the accounts first");
     }
 
-    Optional<Instant> asOf() {
-        return sites.find().filter(site -> site.role() == Role.FOLLOWS).map(_ -> roles.complete());
+    Optional<Instant> recoveryPoint() {
+        return sites.find().filter(site -> site.role() == Role.FOLLOWS).map(_ -> roles.recoveryPoint());
     }
 
     /**
      * Returns the buckets for which the peer, promoted while this site was down, has not yet reported where their
      * histories diverge.
      */
-    List<ContainerName> uncompared() throws IOException {
+    List<ContainerName> uncomparedBuckets() throws IOException {
         List<ContainerName> uncompared = new ArrayList<>();
-        DirectoryStream stream = members.directory().stream();
+        DirectoryStream stream = siteContext.directory().stream();
         // A site that has just started may not know yet that the peer was promoted.
-        boolean unsure = roles.site().role() == Role.WRITES && roles.acting().orElseThrow().role() != Role.WRITES;
+        boolean unsure = roles.site().role() == Role.WRITES && roles.effectiveSite().orElseThrow().role() != Role.WRITES;
         try {
-            for (ContainerEntry container : replicator.chosen().containers()) {
+            for (ContainerEntry container : replicator.replicatedBuckets().containers()) {
                 if (unsure
                         ? stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)
-                        : roles.site().role() == Role.FOLLOWS && !replicator.chosen().keepsCopy(container)
+                        : roles.site().role() == Role.FOLLOWS && !replicator.replicatedBuckets().isReplicaRetained(container)
                                 && (!stream.isWriting(container.ref())
                                         || stream.isFollowed(container.ref(), ChangeSender.FOLLOWER))
-                                && roles.isOwn(stream.standing(container.ref()))) {
+                                && roles.wasLastWriter(stream.replicationState(container.ref()))) {
                     uncompared.add(container.name());
                 }
             }
@@ -416,31 +416,31 @@ final class ReplicationSession implements AutoCloseable {
     }
 
     ReplicationLag lag() {
-        Duration behind = Duration.between(roles.complete(), members.clock().instant());
-        long there = sites.find().filter(site -> site.role() == Role.WRITES).map(_ -> leftBehind.countedThere())
+        Duration behind = Duration.between(roles.recoveryPoint(), siteContext.clock().instant());
+        long there = sites.find().filter(site -> site.role() == Role.WRITES).map(_ -> leftBehind.peerCount())
                 .orElse(0L);
-        return new ReplicationLag(behind.isNegative() ? Duration.ZERO : behind, replicator.late(),
-                leftBehind.counted() + there + leftBehind.changes().total().all(),
+        return new ReplicationLag(behind.isNegative() ? Duration.ZERO : behind, replicator.lateObjectCount(),
+                leftBehind.localCount() + there + leftBehind.changes().total().all(),
                 settings.differences().stream().filter(SettingDifference::blocking).count());
     }
 
-    RetainedCopies copies() {
+    RetainedReplicas retainedReplicas() {
         return copies;
     }
 
     Site replicate(List<String> patterns, List<String> strict, List<String> again, Predicate<ContainerRef> concerned)
             throws IOException {
-        replicator.chosen().replicate(roles.site().getting(patterns).inOrder(strict), again, concerned);
+        replicator.replicatedBuckets().replicate(roles.site().withBuckets(patterns).withStrictOrder(strict), again, concerned);
         return roles.site();
     }
 
-    List<String> ending(List<String> patterns) throws IOException {
-        return replicator.chosen().ending(roles.site(), patterns).stream().map(container -> container.name().value())
+    List<String> bucketsDroppedBy(List<String> patterns) throws IOException {
+        return replicator.replicatedBuckets().bucketsDroppedBy(roles.site(), patterns).stream().map(container -> container.name().value())
                 .toList();
     }
 
-    void end(List<String> buckets) throws IOException {
-        replicator.chosen().end(roles.site(), buckets);
+    void stopReplicating(List<String> buckets) throws IOException {
+        replicator.replicatedBuckets().stopReplicating(roles.site(), buckets);
     }
 
     VerificationReport verify() throws IOException {
@@ -448,23 +448,23 @@ final class ReplicationSession implements AutoCloseable {
         if (site.role() != Role.WRITES) {
             throw new IOException(site.role() == Role.FOLLOWS
                     ? "site " + site.name() + " is the primary, so compare there: spillway site verify"
-                            + silence.now(site).map(silent -> ". But it " + silent).orElse("")
+                            + outageAlarm.currentOutage(site).map(silent -> ". But it " + silent).orElse("")
                     : "the site roles are not settled yet; see spillway site status");
         }
-        Optional<String> split = roles.split();
+        Optional<String> split = roles.splitBrain();
         if (split.isPresent()) {
             throw new IOException(split.get());
         }
-        return silence.during(site, () -> {
-            greet();
+        return outageAlarm.runWithPeer(site, () -> {
+            exchangeHeartbeat();
             return replicator.verify(site);
         });
     }
 
     /** What may be sent depends on the other site's format level, which a session that has just begun does not know. */
-    private void greet() throws IOException {
+    private void exchangeHeartbeat() throws IOException {
         try {
-            Message.Heard _ = roles.hear(link.say(roles.beat(Optional.empty())));
+            Message.Heard _ = roles.handle(link.send(roles.newHeartbeat(Optional.empty())));
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -472,7 +472,7 @@ final class ReplicationSession implements AutoCloseable {
 
     /** Returns the status of the settings. A primary first compares them, if its secondary is reachable. */
     SettingsStatus settings() throws IOException {
-        if (roles.site().role() == Role.WRITES && roles.isThere()) {
+        if (roles.site().role() == Role.WRITES && roles.isPeerReachable()) {
             try {
                 changeSettings(SettingsSync::compare);
             } catch (IOException e) {
@@ -505,8 +505,8 @@ final class ReplicationSession implements AutoCloseable {
         if (site.role() != Role.WRITES) {
             throw new IOException("site " + site.name() + " is the primary; run this there");
         }
-        var _ = silence.during(site, () -> {
-            greet();
+        var _ = outageAlarm.runWithPeer(site, () -> {
+            exchangeHeartbeat();
             try {
                 change.apply(settings, site);
                 return true;
@@ -519,25 +519,25 @@ final class ReplicationSession implements AutoCloseable {
     /** Runs a failover drill at the secondary, whichever site that is. */
     DrillReport drill() throws IOException {
         if (roles.site().role() == Role.FOLLOWS) {
-            return settings.complete(drill.run(roles.complete())).with(receiver.missing().problems())
-                    .with(roles.divergence().stream());
+            return settings.addDifferencesTo(drill.run(roles.recoveryPoint())).withProblems(receiver.missingBuckets().problems())
+                    .withProblems(roles.divergence().stream());
         }
         if (roles.site().role() == Role.WRITES) {
             changeSettings((_, site) -> replicator.announce(site));
         }
-        return settings.complete(silence.during(roles.site(), this::askForDrill))
-                .with(replicator.missing().problems());
+        return settings.addDifferencesTo(outageAlarm.runWithPeer(roles.site(), this::askForDrill))
+                .withProblems(replicator.missingBuckets().problems());
     }
 
     private DrillReport askForDrill() throws IOException {
-        long number = members.random().nextLong();
+        long number = siteContext.random().nextLong();
         while (true) {
-            switch (link.say(new Message.BeginDrill(number))) {
+            switch (link.send(new Message.BeginDrill(number))) {
                 case Message.Drilled(Optional<DrillReport> certificate) when certificate.isPresent() -> {
                     return certificate.get();
                 }
                 case Message.Drilled _ -> {
-                    if (!Waits.sleep(Intervals.PAUSE)) {
+                    if (!Waits.sleep(Intervals.POLL)) {
                         throw new IOException("the appliance is shutting down");
                     }
                 }
@@ -552,21 +552,21 @@ final class ReplicationSession implements AutoCloseable {
         List<String> alone = new ArrayList<>();
         List<String> kept = new ArrayList<>();
         List<String> troubles = new ArrayList<>();
-        Site site = roles.acting().orElseThrow();
-        Optional<String> silent = silence.now(site).map(since -> "site " + site.name() + " " + since);
-        roles.divergence().or(roles::split).or(() -> silent).or(() -> Optional.ofNullable(problem))
+        Site site = roles.effectiveSite().orElseThrow();
+        Optional<String> silent = outageAlarm.currentOutage(site).map(since -> "site " + site.name() + " " + since);
+        roles.divergence().or(roles::splitBrain).or(() -> silent).or(() -> Optional.ofNullable(problem))
                 .ifPresent(troubles::add);
-        for (ContainerEntry container : replicator.chosen().containers()) {
+        for (ContainerEntry container : replicator.replicatedBuckets().containers()) {
             String name = container.name().value();
             try {
-                if (replicator.chosen().keepsCopy(container)) {
+                if (replicator.replicatedBuckets().isReplicaRetained(container)) {
                     kept.add(name);
                     continue;
                 }
                 Optional<BucketProgress> progress = replicator.progress(container.ref());
-                DirectoryStream stream = members.directory().stream();
+                DirectoryStream stream = siteContext.directory().stream();
                 if (site.role() == Role.WRITES && !stream.isWriting(container.ref())
-                        && !stream.standing(container.ref()).whole()) {
+                        && !stream.replicationState(container.ref()).whole()) {
                     troubles.add("bucket " + name
                             + ": it was not fully replicated when this site was promoted, so it is read-only. When the"
                             + " other site is back, run there: spillway site promote. If it is permanently lost, run"
@@ -574,10 +574,10 @@ final class ReplicationSession implements AutoCloseable {
                 }
                 if (progress.isPresent()) {
                     buckets.put(name, progress.get());
-                } else if (replicator.chosen().isCopied(container.ref())) {
+                } else if (replicator.replicatedBuckets().isRetainedAtPeer(container.ref())) {
                     kept.add(name);
-                } else if (silent.isEmpty() && replicator.isComing(site, container)) {
-                    buckets.put(name, BucketProgress.BEGINS);
+                } else if (silent.isEmpty() && replicator.willReplicate(site, container)) {
+                    buckets.put(name, BucketProgress.NOT_STARTED);
                 } else {
                     alone.add(name);
                 }
@@ -590,9 +590,9 @@ final class ReplicationSession implements AutoCloseable {
             }
         }
         if (site.role() == Role.FOLLOWS) {
-            receiver.missing().problems().forEach(troubles::add);
+            receiver.missingBuckets().problems().forEach(troubles::add);
         } else {
-            kept.addAll(replicator.chosen().keptThere());
+            kept.addAll(replicator.replicatedBuckets().deletedButRetained());
             replicator.functionProblem().ifPresent(problem -> troubles.add("functions are not replicated: " + problem));
             if (replicator.withholdsIdentities()) {
                 troubles.add("IAM users, roles and policies are not replicated, and a failover would lose them;"
@@ -600,16 +600,16 @@ final class ReplicationSession implements AutoCloseable {
             }
         }
         settings.problem().ifPresent(troubles::add);
-        replicator.stillThere().forEach((bucket, trouble) -> troubles.add("bucket " + bucket + ": " + trouble));
-        return new PairStatus(site, roles.heard(), roles.complete(), buckets, alone, kept,
+        replicator.pendingDeletions().forEach((bucket, trouble) -> troubles.add("bucket " + bucket + ": " + trouble));
+        return new PairStatus(site, roles.lastContact(), roles.recoveryPoint(), buckets, alone, kept,
                 troubles.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", troubles)),
-                (site.role() == Role.FOLLOWS ? receiver.missing() : replicator.missing()).refused());
+                (site.role() == Role.FOLLOWS ? receiver.missingBuckets() : replicator.missingBuckets()).refused());
     }
 
     /** Unpairs the sites. Call it after closing this session. */
-    void part(Site site) {
+    void unpair(Site site) {
         replica.unpair();
-        replicator.part();
+        replicator.unpair();
         alarms.clear(site);
     }
 
@@ -625,12 +625,12 @@ final class ReplicationSession implements AutoCloseable {
         awaited.close();
         bulk.close();
         replicator.close();
-        dialled.ifPresent(PeerSiteClient::close);
+        peerClient.ifPresent(PeerSiteClient::close);
         try {
-            boolean _ = threads.awaitTermination(ANSWER.toSeconds(), TimeUnit.SECONDS);
+            boolean _ = threads.awaitTermination(RESPONSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        members.node().arriving().forget(container -> !members.isForeign(container));
+        siteContext.node().arriving().discardUncommitted(container -> !siteContext.isForeign(container));
     }
 }

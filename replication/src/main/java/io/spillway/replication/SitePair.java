@@ -19,7 +19,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.FunctionRows;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.schedule.Waits;
-import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.command.Cbor;
@@ -57,32 +57,32 @@ import org.slf4j.LoggerFactory;
  * continue. The other nodes know the roles, and forward the peer's calls.
  */
 public final class SitePair implements AutoCloseable {
-    private static final Duration INVITED = Duration.ofHours(1);
-    private static final Duration ANSWER = Duration.ofSeconds(30);
-    private static final int TOKEN = 20;
-    private static final long DOES_NOT_LEAD = -2;
-    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration INVITATION_LIFETIME = Duration.ofHours(1);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
+    private static final int MIN_TOKEN_LENGTH = 20;
+    private static final long NOT_LEADER = -2;
+    private static final Duration LEADER_POLL_INTERVAL = Duration.ofMillis(200);
     /** This duration is not zero, since the former leader may have failed during a role change. */
-    private static final Duration NO_DOUBT = Duration.ofMillis(1);
+    private static final Duration MIN_CONFIRMATION_TIMEOUT = Duration.ofMillis(1);
     /** Longer than it takes to elect a leader and for it to contact the peer. */
-    private static final Duration TAKING_OVER = Duration.ofSeconds(4);
-    private static final String TAKES_OVER = "this site's leader has just changed; try again in a moment";
+    private static final Duration LEADER_CHANGE_TIMEOUT = Duration.ofSeconds(4);
+    private static final String LEADER_CHANGED_MESSAGE = "this site's leader has just changed; try again in a moment";
     private static final Logger LOG = LoggerFactory.getLogger(SitePair.class);
 
-    private final SiteContext members;
+    private final SiteContext siteContext;
     private final SiteDirectory directory;
     private final ChangeSender.Timeouts timeouts;
     private final SealedSites sites;
     private final FollowerRoleView roles;
-    private final LeaderForwarder handed;
+    private final LeaderForwarder forwarder;
     private final PeriodicTask watch;
     private volatile boolean closed;
     /** When the cluster last had a leader that had confirmed this site as primary. */
-    private Instant sure = Instant.EPOCH;
+    private Instant confirmedAt = Instant.EPOCH;
     /** The term in which this node is the leader and runs the session. */
-    private volatile long term = DOES_NOT_LEAD;
+    private volatile long term = NOT_LEADER;
     /** Null unless this node is the leader of a paired site. */
-    private volatile @Nullable ReplicationSession conversation;
+    private volatile @Nullable ReplicationSession session;
     private volatile @Nullable Invitation invitation;
     private volatile boolean calledItself;
 
@@ -92,73 +92,73 @@ public final class SitePair implements AutoCloseable {
      */
     private record Invitation(PairKey key, Instant until) {}
 
-    public SitePair(SiteContext members) {
-        this(members, ChangeSender.Timeouts.USUAL);
+    public SitePair(SiteContext siteContext) {
+        this(siteContext, ChangeSender.Timeouts.DEFAULT);
     }
 
-    SitePair(SiteContext members, ChangeSender.Timeouts timeouts) {
-        this.members = members;
-        this.directory = members.directory();
+    SitePair(SiteContext siteContext, ChangeSender.Timeouts timeouts) {
+        this.siteContext = siteContext;
+        this.directory = siteContext.directory();
         this.timeouts = timeouts;
-        this.sites = members.sites();
-        this.roles = new FollowerRoleView(members.node().member(), sites);
-        this.handed = new LeaderForwarder(members);
-        members.keys().belongTo(
-                namespace -> sites.in(namespace).find().filter(site -> site.role() != Role.WRITES).map(Site::name));
-        followLeader();
-        this.watch = PeriodicTask.of("site-leader", LOOK, this::watch).start();
+        this.sites = siteContext.sites();
+        this.roles = new FollowerRoleView(siteContext.node().member(), sites);
+        this.forwarder = new LeaderForwarder(siteContext);
+        siteContext.keys().setPrimarySiteLookup(
+                namespace -> sites.forNamespace(namespace).find().filter(site -> site.role() != Role.WRITES).map(Site::name));
+        trackLeadership();
+        this.watch = PeriodicTask.of("site-leader", LEADER_POLL_INTERVAL, this::watch).start();
     }
 
     private void watch() {
         try {
-            followLeader();
+            trackLeadership();
         } catch (RuntimeException e) {
             LOG.warn("the replication session could not be updated for the current leader; retrying: {}", e.getMessage());
         }
     }
 
     /** Starts a new session whenever this node becomes the leader, and closes it when it steps down. */
-    private synchronized void followLeader() {
+    private synchronized void trackLeadership() {
         long before = directory.term();
-        long now = directory.leads() ? before : DOES_NOT_LEAD;
-        ReplicationSession current = conversation;
+        long now = directory.isLeader() ? before : NOT_LEADER;
+        ReplicationSession current = session;
         if (now == term) {
-            if (now != DOES_NOT_LEAD || directory.leader().isPresent()) {
-                site().filter(site -> site.role() == Role.WRITES).ifPresent(site -> keepSure(now, site));
+            if (now != NOT_LEADER || directory.leader().isPresent()) {
+                site().filter(site -> site.role() == Role.WRITES).ifPresent(site -> confirmPrimary(now, site));
             }
             return;
         }
-        if (now == DOES_NOT_LEAD) {
+        if (now == NOT_LEADER) {
             invitation = null;
             term = now;
-            conversation = null;
+            session = null;
             if (current != null) {
                 current.close();
                 sites.find().ifPresent(current::clearAlarms);
             }
         } else {
             // After a long time without a leader, the peer may have been promoted.
-            converse(sure.plus(timeouts.silence()).isAfter(members.clock().instant()) ? NO_DOUBT : timeouts.silence());
+            restartSession(confirmedAt.plus(timeouts.silence()).isAfter(siteContext.clock().instant()) ? MIN_CONFIRMATION_TIMEOUT : timeouts.silence());
             term = now;
         }
     }
 
-    private void keepSure(long leading, Site writing) {
-        sure = members.clock().instant();
-        if (leading != DOES_NOT_LEAD) {
-            roles.tell(leading, writing);
+    private void confirmPrimary(long leading, Site writing) {
+        confirmedAt = siteContext.clock().instant();
+        if (leading != NOT_LEADER) {
+            roles.publishConfirmation(leading, writing);
         }
     }
 
-    /** @param doubt how long the stored roles count as unconfirmed */
-    private synchronized void converse(Duration doubt) {
-        ReplicationSession former = conversation;
+    /** @param confirmationTimeout how long the stored roles count as unconfirmed */
+    private synchronized void restartSession(Duration confirmationTimeout) {
+        ReplicationSession former = session;
         if (former != null) {
             former.close();
         }
-        conversation = closed
+        session = closed
                 ? null
-                : sites.find().map(site -> new ReplicationSession(members, site, timeouts, doubt)).orElse(null);
+                : sites.find().map(site -> new ReplicationSession(siteContext, site, timeouts, confirmationTimeout)).orElse(null);
     }
 
     /**
@@ -170,52 +170,52 @@ public final class SitePair implements AutoCloseable {
      */
     public synchronized String invite(Optional<String> token) {
         requireUnused();
-        String chosen = token.orElseGet(() -> Pairing.token(members.random()));
-        invitation = new Invitation(keyOf(chosen), members.clock().instant().plus(INVITED));
+        String chosen = token.orElseGet(() -> Pairing.newToken(siteContext.random()));
+        invitation = new Invitation(keyOf(chosen), siteContext.clock().instant().plus(INVITATION_LIFETIME));
         return chosen;
     }
 
     /** A secondary must start empty, because it holds only the primary's buckets and access keys. */
     private void requireUnused() {
-        requireAlone();
-        for (AccountName account : members.accounts()) {
-            if (!members.directory().containersOf(account).isEmpty()) {
+        requireUnpaired();
+        for (AccountName account : siteContext.accounts()) {
+            if (!siteContext.directory().containersOf(account).isEmpty()) {
                 throw new IllegalStateException("this site has buckets, of account " + account
                         + "; a new secondary must have no buckets");
             }
-            if (!members.functions().names(account + "/" + FunctionRows.MODULE).isEmpty()) {
+            if (!siteContext.functions().names(account + "/" + FunctionRows.MODULE).isEmpty()) {
                 throw new IllegalStateException("account " + account
                         + " has functions at this site, which a standby would lose; remove them first");
             }
-            if (!members.identities().documents(account).isEmpty()) {
+            if (!siteContext.identities().documents(account).isEmpty()) {
                 throw new IllegalStateException(
                         "account " + account + " has IAM users, groups, roles or policies at this site,"
                                 + " which a standby would lose; delete them first");
             }
         }
-        members.keys().made(members.namespace()).ifPresent(id -> {
+        siteContext.keys().findNonRootKey(siteContext.namespace()).ifPresent(id -> {
             throw new IllegalStateException("this site has access keys of its own, such as " + id
                     + ", which a secondary would lose; delete them first, with: spillway key delete " + id);
         });
     }
 
     private PairKey keyOf(String token) {
-        if (token.length() < TOKEN) {
-            throw new IllegalStateException("an invitation has at least " + TOKEN
+        if (token.length() < MIN_TOKEN_LENGTH) {
+            throw new IllegalStateException("an invitation has at least " + MIN_TOKEN_LENGTH
                     + " characters, so that it cannot be guessed; spillway site invite generates one");
         }
-        return new PairKey(new Secret(token), members.random());
+        return new PairKey(new Secret(token), siteContext.random());
     }
 
     private void forgetFormerPeer() throws IOException {
         try {
-            new SyncRecord(directory, members.namespace()).clear();
+            new SyncRecord(directory, siteContext.namespace()).clear();
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private void requireAlone() {
+    private void requireUnpaired() {
         sites.find().ifPresent(site -> {
             throw new IllegalStateException("this site is paired with site " + site.name()
                     + "; first remove that with: spillway site remove");
@@ -236,21 +236,21 @@ public final class SitePair implements AutoCloseable {
      */
     public synchronized Site add(String name, List<URI> endpoints, String token, String self, List<String> patterns)
             throws IOException {
-        requireAlone();
+        requireUnpaired();
         Pairing pairing = new Pairing();
         Invitation former = invitation;
         // Accept the token locally too, to detect an endpoint that points to this site.
-        invitation = new Invitation(keyOf(token), members.clock().instant().plus(ANSWER));
+        invitation = new Invitation(keyOf(token), siteContext.clock().instant().plus(RESPONSE_TIMEOUT));
         calledItself = false;
         try (PeerSiteClient link = new PeerSiteClient(endpoints, keyOf(token))) {
             Pairing.Greeting theirs = Cbor.decode(
-                    link.call(PeerCall.path(PeerCall.PAIR, members.namespace()), ANSWER,
-                            ByteBuffer.wrap(Cbor.encode(new Pairing.Greeting(members.self(), self, pairing.key())))),
+                    link.call(PeerCall.path(PeerCall.PAIR, siteContext.namespace()), RESPONSE_TIMEOUT,
+                            ByteBuffer.wrap(Cbor.encode(new Pairing.Greeting(siteContext.self(), self, pairing.key())))),
                     Pairing.Greeting.class);
             forgetFormerPeer();
             sites.put(new Site(name, theirs.id(), endpoints, pairing.secretWith(theirs.key()), Role.WRITES,
                     1)
-                    .getting(patterns.isEmpty() && !members.namespace().isDefault() ? List.of("*") : patterns));
+                    .withBuckets(patterns.isEmpty() && !siteContext.namespace().isDefault() ? List.of("*") : patterns));
         } catch (IOException e) {
             throw calledItself
                     ? new IOException(
@@ -259,7 +259,7 @@ public final class SitePair implements AutoCloseable {
         } finally {
             invitation = former;
         }
-        converse(Duration.ZERO);
+        restartSession(Duration.ZERO);
         return sites.find().orElseThrow();
     }
 
@@ -268,16 +268,16 @@ public final class SitePair implements AutoCloseable {
      *
      * @param strict buckets whose changes must stay in order, as in a backup repository whose small files point to
      *     large ones. There, one object that cannot be sent blocks all later ones.
-     * @param again buckets to resume that were excluded by {@link #end}, or from which objects expired because the peer
+     * @param again buckets to resume that were excluded by {@link #stopReplicating}, or from which objects expired because the peer
      *     has them. Patterns never match those, because resuming makes the peer delete what is missing here.
      */
     public Site replicate(List<String> patterns, List<String> strict, List<String> again) throws IOException {
-        return conversation().replicate(patterns, strict, again, _ -> true);
+        return requireSession().replicate(patterns, strict, again, _ -> true);
     }
 
     /** Returns the buckets that would stop replicating if {@link #replicate} were given these patterns. */
-    public List<String> ending(List<String> patterns) throws IOException {
-        return conversation().ending(patterns);
+    public List<String> bucketsDroppedBy(List<String> patterns) throws IOException {
+        return requireSession().bucketsDroppedBy(patterns);
     }
 
     /**
@@ -286,25 +286,25 @@ public final class SitePair implements AutoCloseable {
      *
      * @throws IOException if one of them is not replicated; nothing changes then
      */
-    public void end(List<String> buckets) throws IOException {
-        conversation().end(buckets);
+    public void stopReplicating(List<String> buckets) throws IOException {
+        requireSession().stopReplicating(buckets);
     }
 
     /** Returns the port that verifies the site replicas which the peer retains even after a deletion here. */
-    public SiteCopies copies() {
+    public SiteReplicaVerifier copies() {
         return (site, container, versions, read) -> {
-            ReplicationSession now = conversation;
+            ReplicationSession now = session;
             return now == null
-                    ? SiteCopies.NONE.look(site, container, versions, read)
-                    : now.copies().look(site, container, versions, read);
+                    ? SiteReplicaVerifier.NONE.verifyReplicas(site, container, versions, read)
+                    : now.retainedReplicas().checkReplicas(site, container, versions, read);
         };
     }
 
     /** Returns the buckets that the {@link BucketSelector} selects for replication. */
-    public Set<ContainerRef> chosen() {
-        return sites.find().map(site -> members.accounts().stream()
-                .flatMap(account -> members.directory().containersOf(account).stream())
-                .filter(container -> members.choice().isChosen(site.name(), container.account(), container.name()))
+    public Set<ContainerRef> selectedBuckets() {
+        return sites.find().map(site -> siteContext.accounts().stream()
+                .flatMap(account -> siteContext.directory().containersOf(account).stream())
+                .filter(container -> siteContext.selector().isSelected(site.name(), container.account(), container.name()))
                 .map(ContainerEntry::ref).collect(Collectors.toSet())).orElse(Set.of());
     }
 
@@ -312,37 +312,37 @@ public final class SitePair implements AutoCloseable {
      * Re-evaluates the {@link BucketSelector}. Once this returns, deselected buckets send no more changes. Does nothing
      * at the secondary.
      *
-     * @param before the earlier result of {@link #chosen}
+     * @param before the earlier result of {@link #selectedBuckets}
      */
-    public void chooseAgain(Set<ContainerRef> before) throws IOException {
+    public void reselectBuckets(Set<ContainerRef> before) throws IOException {
         Optional<Site> site = sites.find().filter(known -> known.role() == Role.WRITES);
         if (site.isPresent()) {
-            Site _ = conversation().replicate(site.get().buckets(), site.get().strict(), List.of(),
+            Site _ = requireSession().replicate(site.get().buckets(), site.get().strict(), List.of(),
                     before::contains);
         }
     }
 
     /** Changes the peer's endpoints, for example after its instance was restarted. */
-    public synchronized Site move(List<URI> endpoints) throws IOException {
-        ReplicationSession _ = conversation();
+    public synchronized Site setEndpoints(List<URI> endpoints) throws IOException {
+        ReplicationSession _ = requireSession();
         boolean settled = site().equals(sites.find());
-        sites.change(site -> site.at(endpoints));
-        converse(settled ? Duration.ZERO : timeouts.silence());
+        sites.update(site -> site.withEndpoints(endpoints));
+        restartSession(settled ? Duration.ZERO : timeouts.silence());
         return sites.find().orElseThrow();
     }
 
     /** Unpairs the sites. Each keeps its data and accepts writes. */
-    public synchronized void remove() {
-        ReplicationSession former = conversation;
+    public synchronized void unpair() {
+        ReplicationSession former = session;
         if (former == null) {
             if (sites.find().isPresent()) {
-                throw new IllegalStateException(TAKES_OVER);
+                throw new IllegalStateException(LEADER_CHANGED_MESSAGE);
             }
             return;
         }
-        conversation = null;
+        session = null;
         former.close();
-        sites.find().ifPresent(former::part);
+        sites.find().ifPresent(former::unpair);
         sites.remove();
     }
 
@@ -353,7 +353,7 @@ public final class SitePair implements AutoCloseable {
      * @throws IOException if the peer does not step down in time
      */
     public Site promote(boolean lost) throws IOException {
-        return conversation().roles().promote(lost);
+        return requireSession().roles().promote(lost);
     }
 
     /**
@@ -363,7 +363,7 @@ public final class SitePair implements AutoCloseable {
      * @throws IOException if something is missing here, or the peer does not step down
      */
     public VerificationReport failBack() throws IOException {
-        return conversation().roles().failBack();
+        return requireSession().roles().failBack();
     }
 
     /**
@@ -372,7 +372,7 @@ public final class SitePair implements AutoCloseable {
      * @throws IOException if the peer is unreachable, or is the primary
      */
     public VerificationReport verify() throws IOException {
-        return conversation().verify();
+        return requireSession().verify();
     }
 
     /**
@@ -381,7 +381,7 @@ public final class SitePair implements AutoCloseable {
      * @throws IOException if the secondary is unreachable
      */
     public DrillReport drill() throws IOException {
-        return conversation().drill();
+        return requireSession().drill();
     }
 
     /**
@@ -390,59 +390,59 @@ public final class SitePair implements AutoCloseable {
      * @param compare whether a primary first queries the secondary, if it is reachable
      */
     public SettingsStatus settings(boolean compare) throws IOException {
-        return compare ? conversation().settings() : conversation().lastSettings();
+        return compare ? requireSession().settings() : requireSession().lastSettings();
     }
 
     /** Gives or withdraws the consent that target credentials travel between the sites. */
     public void shareCredentials(boolean share) throws IOException {
-        conversation().changeSettings((settings, peer) -> settings.consent(peer, share));
+        requireSession().changeSettings((settings, peer) -> settings.setConsent(peer, share));
     }
 
     /** Whether this is the secondary, and the primary decides over the account's encryption keys. */
     public boolean follows(AccountName account) throws IOException {
-        return conversation().follows(account);
+        return requireSession().follows(account);
     }
 
     /** Returns once the secondary has this site's encryption keys, and has destroyed the shredded ones. */
     public void sendKeys() throws IOException {
-        conversation().sendKeys();
+        requireSession().sendKeys();
     }
 
     /** Ends a difference between the sites' settings. */
     public void resolve(String setting, SettingsSync.Side keep) throws IOException {
-        conversation().changeSettings((settings, peer) -> settings.resolve(peer, setting, keep));
+        requireSession().changeSettings((settings, peer) -> settings.resolve(peer, setting, keep));
     }
 
     /** Returns the replication lag, or empty if this node runs no session. */
     public Optional<ReplicationLag> lag() {
-        return Optional.ofNullable(conversation).map(ReplicationSession::lag);
+        return Optional.ofNullable(session).map(ReplicationSession::lag);
     }
 
     /** Returns the writes that either site had not replicated when the other was promoted. */
     public DivergentWrites leftBehind() {
-        return Optional.ofNullable(conversation).map(ReplicationSession::leftBehind)
-                .orElseGet(() -> new DivergentWrites(members, _ -> {
+        return Optional.ofNullable(session).map(ReplicationSession::leftBehind)
+                .orElseGet(() -> new DivergentWrites(siteContext, _ -> {
                     throw new IOException("there is no other site");
                 }, _ -> true));
     }
 
     /** Returns the buckets of a former primary that have not been checked for divergent writes yet. */
-    public List<ContainerName> uncompared() throws IOException {
-        ReplicationSession now = conversation;
-        return now == null ? List.of() : now.uncompared();
+    public List<ContainerName> uncomparedBuckets() throws IOException {
+        ReplicationSession now = session;
+        return now == null ? List.of() : now.uncomparedBuckets();
     }
 
     /** Returns the pair's status, or empty if this site is unpaired. */
     public Optional<PairStatus> status() {
-        return Optional.ofNullable(conversation).map(ReplicationSession::status)
+        return Optional.ofNullable(session).map(ReplicationSession::status)
                 .or(() -> sites.find().map(site -> new PairStatus(site, Optional.empty(), site.complete(), Map.of(),
-                        List.of(), List.of(), Optional.of(TAKES_OVER), List.of())));
+                        List.of(), List.of(), Optional.of(LEADER_CHANGED_MESSAGE), List.of())));
     }
 
-    private ReplicationSession conversation() throws IOException {
-        ReplicationSession now = conversation;
+    private ReplicationSession requireSession() throws IOException {
+        ReplicationSession now = session;
         if (now == null && sites.find().isPresent()) {
-            throw new IOException(TAKES_OVER);
+            throw new IOException(LEADER_CHANGED_MESSAGE);
         }
         if (now == null) {
             throw new IOException("there is no other site yet. Run spillway site invite there, and then here:"
@@ -451,13 +451,13 @@ public final class SitePair implements AutoCloseable {
         return now;
     }
 
-    private final class VisitHere implements PeerCall {
+    private final class LocalPeerCall implements PeerCall {
         private final String path;
         private final PairKey key;
         private final byte[] head;
         private final boolean isNew;
 
-        private VisitHere(String path, PairKey key, byte[] head) {
+        private LocalPeerCall(String path, PairKey key, byte[] head) {
             this.path = path;
             this.key = key;
             this.head = head;
@@ -472,13 +472,13 @@ public final class SitePair implements AutoCloseable {
         @Override
         public byte[] answer(byte[] call) throws IOException {
             if (!isNew) {
-                return key.sealAnswer(head, PeerSiteClient.goOnAt(key.next()));
+                return key.sealAnswer(head, PeerSiteClient.resyncResponse(key.nextSequence()));
             }
             try {
                 ByteBuffer message = key.openCall(head, call);
-                return key.sealAnswer(head, PeerSiteClient.done(PeerCall.operation(path).equals(PeerCall.PAIR)
+                return key.sealAnswer(head, PeerSiteClient.successResponse(PeerCall.operation(path).equals(PeerCall.PAIR)
                         ? new ByteBuffer[]{pair(greeting(message))}
-                        : conversation().answer(path, message)));
+                        : requireSession().handleCall(path, message)));
             } catch (SealException e) {
                 throw new IOException(e.getMessage(), e);
             } catch (RuntimeException e) {
@@ -494,11 +494,11 @@ public final class SitePair implements AutoCloseable {
             return Optional.empty();
         }
         String ticket = authorization.substring(PeerCall.SCHEME.length());
-        return term == DOES_NOT_LEAD ? handed.admit(path, ticket) : admitHere(path, ticket);
+        return term == NOT_LEADER ? forwarder.admit(path, ticket) : admitHere(path, ticket);
     }
 
     private Optional<PeerCall> admitHere(String path, String ticket) {
-        return key(path).flatMap(key -> key.head(path, ticket).map(head -> new VisitHere(path, key, head)));
+        return key(path).flatMap(key -> key.verifyTicket(path, ticket).map(head -> new LocalPeerCall(path, key, head)));
     }
 
     /**
@@ -506,31 +506,31 @@ public final class SitePair implements AutoCloseable {
      *
      * @throws IOException if this node is not the leader, or rejects the call
      */
-    public byte[] answerForOther(byte[] theirs) throws IOException {
+    public byte[] handleForwardedCall(byte[] theirs) throws IOException {
         LeaderForwarder.Call call = LeaderForwarder.Call.decode(theirs);
-        if (term == DOES_NOT_LEAD) {
-            throw new IOException(TAKES_OVER);
+        if (term == NOT_LEADER) {
+            throw new IOException(LEADER_CHANGED_MESSAGE);
         }
-        if (call.isQuestion()) {
+        if (call.isAdmissionCheck()) {
             return LeaderForwarder.Call
-                    .answer(key(call.path()).flatMap(key -> key.head(call.path(), call.ticket())).isPresent());
+                    .answer(key(call.path()).flatMap(key -> key.verifyTicket(call.path(), call.ticket())).isPresent());
         }
-        return admitHere(call.path(), call.ticket()).orElseThrow(() -> new IOException(TAKES_OVER))
+        return admitHere(call.path(), call.ticket()).orElseThrow(() -> new IOException(LEADER_CHANGED_MESSAGE))
                 .answer(call.sealed());
     }
 
     private Optional<PairKey> key(String path) {
         Invitation open = invitation;
         return PeerCall.operation(path).equals(PeerCall.PAIR)
-                ? Optional.ofNullable(open).filter(invited -> members.clock().instant().isBefore(invited.until))
+                ? Optional.ofNullable(open).filter(invited -> siteContext.clock().instant().isBefore(invited.until))
                         .map(Invitation::key)
-                : Optional.ofNullable(conversation).map(ReplicationSession::key);
+                : Optional.ofNullable(session).map(ReplicationSession::key);
     }
 
     /** Detects a call from this site itself before taking the monitor, which the caller holds while it waits. */
     private Pairing.Greeting greeting(ByteBuffer message) throws IOException {
         Pairing.Greeting theirs = Cbor.decode(message, Pairing.Greeting.class);
-        if (theirs.id().equals(members.self())) {
+        if (theirs.id().equals(siteContext.self())) {
             calledItself = true;
             throw new IOException(
                     "this address points to the calling appliance itself; give that of the other site");
@@ -553,16 +553,16 @@ public final class SitePair implements AutoCloseable {
         sites.put(new Site(theirs.name(), theirs.id(), List.of(), pairing.secretWith(theirs.key()), Role.FOLLOWS,
                 1));
         invitation = null;
-        converse(Duration.ZERO);
-        return ByteBuffer.wrap(Cbor.encode(new Pairing.Greeting(members.self(), "", pairing.key())));
+        restartSession(Duration.ZERO);
+        return ByteBuffer.wrap(Cbor.encode(new Pairing.Greeting(siteContext.self(), "", pairing.key())));
     }
 
     /** Returns this site's recovery point, if it is the secondary. */
-    public Optional<Instant> asOf() {
-        ReplicationSession now = conversation;
+    public Optional<Instant> recoveryPoint() {
+        ReplicationSession now = session;
         return now == null
                 ? sites.find().filter(site -> site.role() == Role.FOLLOWS).map(Site::complete)
-                : now.asOf();
+                : now.recoveryPoint();
     }
 
     /** Returns whether this site and all its buckets accept client writes. */
@@ -572,17 +572,17 @@ public final class SitePair implements AutoCloseable {
 
     /** Returns the peer site, with this site's effective role. */
     public Optional<Site> site() {
-        ReplicationSession now = conversation;
-        return now == null ? roles.acting() : now.roles().acting();
+        ReplicationSession now = session;
+        return now == null ? roles.effectiveSite() : now.roles().effectiveSite();
     }
 
     /** Returns {@link #site} for a client write, waiting briefly while this site's primary role is unconfirmed. */
     public Optional<Site> siteForWrite() {
-        long end = System.nanoTime() + TAKING_OVER.toNanos();
+        long end = System.nanoTime() + LEADER_CHANGE_TIMEOUT.toNanos();
         Optional<Site> acting = site();
         while (acting.filter(site -> site.role() == Role.HANDS_OVER).isPresent()
                 && sites.find().filter(site -> site.role() == Role.WRITES).isPresent() && System.nanoTime() < end
-                && Waits.sleep(Intervals.PAUSE)) {
+                && Waits.sleep(Intervals.POLL)) {
             acting = site();
         }
         return acting;
@@ -592,8 +592,8 @@ public final class SitePair implements AutoCloseable {
     public void close() {
         closed = true;
         watch.close();
-        handed.close();
-        ReplicationSession now = conversation;
+        forwarder.close();
+        ReplicationSession now = session;
         if (now != null) {
             now.close();
         }

@@ -18,7 +18,7 @@ import io.spillway.replication.transport.PeerCall;
 
 /** One {@link SitePair} for each namespace, with its own peer, role and epoch. A pair starts when it is first needed. */
 public final class SitePairs implements AutoCloseable {
-    private static final Duration RECONCILE = Duration.ofSeconds(1);
+    private static final Duration RECONCILE_INTERVAL = Duration.ofSeconds(1);
 
     private final Namespaces namespaces;
     private final SealedSites sites;
@@ -33,12 +33,12 @@ public final class SitePairs implements AutoCloseable {
         this.contexts = contexts;
         start(NamespaceName.DEFAULT);
         reconcile();
-        this.watch = PeriodicTask.of("site-pairs", RECONCILE, this::reconcile).start();
+        this.watch = PeriodicTask.of("site-pairs", RECONCILE_INTERVAL, this::reconcile).start();
     }
 
     /** Follows what other nodes have paired or removed. */
     private void reconcile() {
-        List<NamespaceName> paired = sites.paired();
+        List<NamespaceName> paired = sites.pairedNamespaces();
         paired.forEach(this::of);
         for (NamespaceName namespace : List.copyOf(pairs.keySet())) {
             if (!namespaces.exists(namespace) && !paired.contains(namespace)) {
@@ -63,7 +63,7 @@ public final class SitePairs implements AutoCloseable {
 
     /** Like {@link #of}, but starts nothing for a namespace that has no peer. */
     public Optional<SitePair> find(NamespaceName namespace) {
-        return Optional.ofNullable(pairs.get(namespace)).or(() -> sites.in(namespace).find().map(_ -> of(namespace)));
+        return Optional.ofNullable(pairs.get(namespace)).or(() -> sites.forNamespace(namespace).find().map(_ -> of(namespace)));
     }
 
     public Map<NamespaceName, SitePair> running() {
@@ -75,10 +75,10 @@ public final class SitePairs implements AutoCloseable {
         return byPath(path).flatMap(pair -> pair.admit(path, authorization));
     }
 
-    /** Routes {@link SitePair#answerForOther}. */
-    public byte[] answerForOther(byte[] call) throws IOException {
+    /** Routes {@link SitePair#handleForwardedCall}. */
+    public byte[] handleForwardedCall(byte[] call) throws IOException {
         return byPath(LeaderForwarder.Call.decode(call).path())
-                .orElseThrow(() -> new IOException("the namespace has been removed")).answerForOther(call);
+                .orElseThrow(() -> new IOException("the namespace has been removed")).handleForwardedCall(call);
     }
 
     private Optional<SitePair> byPath(String path) {

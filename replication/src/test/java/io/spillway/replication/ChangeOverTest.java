@@ -46,7 +46,7 @@ class ChangeOverTest extends TwoSites {
         assertThatThrownBy(() -> b.put(BUCKET, "k", bytes(1, 1))).isInstanceOf(ObjectStoreException.ReadOnly.class)
                 .hasMessageContaining("write to site a");
         assertThatThrownBy(() -> b.create("other")).isInstanceOf(ObjectStoreException.ReadOnly.class);
-        await("it says that it is complete", () -> b.pair().asOf().orElseThrow().isAfter(before));
+        await("it says that it is complete", () -> b.pair().recoveryPoint().orElseThrow().isAfter(before));
         assertThat(b.pair().isPrimary()).isFalse();
 
         a.put(BUCKET, "large", bytes(100_000, 2));
@@ -91,7 +91,7 @@ class ChangeOverTest extends TwoSites {
         VerificationReport proof = a.pair().failBack();
         assertThat(proof.buckets()).extracting(VerificationReport.OfBucket::name).containsExactlyInAnyOrder(BUCKET,
                 "second");
-        assertThat(proof.holds() && proof.mended() == 0).isTrue();
+        assertThat(proof.passed() && proof.mended() == 0).isTrue();
         change(a, random, 50);
         awaitEqual(a, b, BUCKET);
         awaitEqual(a, b, "second");

@@ -118,13 +118,13 @@ class ChoiceTest {
             a.pairWith(b, "*");
             awaitEqual(a, b, "archive");
             awaitEqual(a, b, "raw");
-            assertThat(a.pair().ending(List.of("*"))).isEmpty();
-            assertThat(a.pair().ending(List.of("rwa"))).containsExactly("archive", "raw");
-            assertThatThrownBy(() -> a.pair().end(List.of("archive", "other")))
+            assertThat(a.pair().bucketsDroppedBy(List.of("*"))).isEmpty();
+            assertThat(a.pair().bucketsDroppedBy(List.of("rwa"))).containsExactly("archive", "raw");
+            assertThatThrownBy(() -> a.pair().stopReplicating(List.of("archive", "other")))
                     .hasMessage("there is no bucket other");
             assertThat(a.pair().status().orElseThrow().kept()).isEmpty();
 
-            a.pair().end(List.of("archive"));
+            a.pair().stopReplicating(List.of("archive"));
             a.delete("archive", "kept", Optional.empty());
             a.choose((_, _, _) -> true);
             a.pair().replicate(List.of("*", "archive"), List.of(), List.of());
@@ -134,7 +134,7 @@ class ChoiceTest {
             awaitEqual(a, b, "news");
             assertThat(b.read("archive", "kept")).isEqualTo(BODY);
             assertThat(a.pair().status().orElseThrow().kept()).containsExactly("archive");
-            assertThat(a.pair().ending(List.of("archive", "raw"))).as("a policy chooses the others").isEmpty();
+            assertThat(a.pair().bucketsDroppedBy(List.of("archive", "raw"))).as("a policy chooses the others").isEmpty();
 
             a.pair().replicate(List.of("*"), List.of(), List.of("archive"));
             awaitEqual(a, b, "archive");

@@ -55,12 +55,12 @@ class DivergentBucketsTest extends TwoSites {
     private DivergentWrites rejoin(int objects) throws Exception {
         b.fail(SiteOnDisk.Fault.NONE);
         DivergentWrites left = b.pair().leftBehind();
-        await("the divergent writes", () -> left.unheard(ALL_LEFT).isEmpty() && left.countedThere() == objects);
+        await("the divergent writes", () -> left.unreportedBuckets(ALL_LEFT).isEmpty() && left.peerCount() == objects);
         return left;
     }
 
-    private List<DivergentWrites.Kept> take(DivergenceQuery wanted) throws Exception {
-        return b.pair().leftBehind().take(wanted, Optional.empty(), Optional.empty()).kept();
+    private List<DivergentWrites.Skipped> take(DivergenceQuery wanted) throws Exception {
+        return b.pair().leftBehind().recover(wanted, Optional.empty(), Optional.empty()).kept();
     }
 
     @Test
@@ -69,7 +69,7 @@ class DivergentBucketsTest extends TwoSites {
         a.store().configure(context(), SOLO, BucketAccess.POLICY, deny(SOLO));
         a.put("solo", "k", text("k"));
         ObjectRef held = ObjectRef.current(SOLO, KEY);
-        a.store().lock(context(), held, new ObjectLock.Change.Hold(ObjectLock.LegalHold.ON), ObjectLock.Bypass.NONE);
+        a.store().changeLock(context(), held, new ObjectLock.Change.Hold(ObjectLock.LegalHold.ON), ObjectLock.Bypass.NONE);
         b.pair().promote(true);
         DivergentWrites left = rejoin(1);
 
@@ -77,7 +77,7 @@ class DivergentBucketsTest extends TwoSites {
 
         assertThat(b.store().setting(context(), SOLO, BucketAccess.POLICY)).isEqualTo(deny(SOLO));
         assertThat(b.store().stat(context(), held).lock().hold()).contains(ObjectLock.LegalHold.ON);
-        assertThat(left.changes().take(ALL_LEFT, Cursor.START).conflicts()).isEmpty();
+        assertThat(left.changes().recover(ALL_LEFT, Cursor.START).conflicts()).isEmpty();
     }
 
     @Test
@@ -107,7 +107,7 @@ class DivergentBucketsTest extends TwoSites {
 
         var settings = new DivergenceQuery(Optional.of(SOLO), Optional.empty(), "", Optional.of(VersionId.NULL));
         assertThat(left.list(settings, Optional.empty()).objects()).isEmpty();
-        assertThat(left.changes().take(settings, Cursor.START).done()).isOne();
+        assertThat(left.changes().recover(settings, Cursor.START).done()).isOne();
         assertThat(take(secret)).isEmpty();
         assertThat(b.store().setting(context(), SOLO, BucketAccess.POLICY)).isEqualTo(deny(SOLO));
     }
@@ -134,7 +134,7 @@ class DivergentBucketsTest extends TwoSites {
         await("the secondary's decision", () -> a.node().directory().findContainer(SOLO).isEmpty()
                 || b.pair().status().orElseThrow().problem().orElse("").contains("only the secondary has it"));
 
-        assertThat(left.changes().take(ALL_LEFT, Cursor.START).done()).isOne();
+        assertThat(left.changes().recover(ALL_LEFT, Cursor.START).done()).isOne();
 
         assertThat(b.store().setting(context(), SOLO, BucketAccess.POLICY)).isEqualTo(deny(SOLO));
     }

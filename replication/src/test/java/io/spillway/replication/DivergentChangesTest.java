@@ -58,7 +58,7 @@ class DivergentChangesTest extends TwoSites {
         }
         await("the alarm does not wait",
                 () -> b.alarms().getOrDefault("site a, left behind", "").contains("1 objects and 4 metadata changes;"));
-        assertThat(b.pair().leftBehind().take(named("deleted"), Optional.empty(), Optional.empty()).done()).hasSize(1);
+        assertThat(b.pair().leftBehind().recover(named("deleted"), Optional.empty(), Optional.empty()).done()).hasSize(1);
         assertThat(stat(b, "deleted").lock().hold()).contains(LegalHold.ON);
 
         hold(b, "held", LegalHold.OFF);
@@ -74,15 +74,15 @@ class DivergentChangesTest extends TwoSites {
     void tagsSettingsAndDeletesAreKeptAndUndoNoLaterChange() throws Exception {
         a.create(BUCKET);
         replicateAndCutOff("tagged", "both", "deleted");
-        a.store().tag(context(), ref("tagged"), AT_A);
-        a.store().tag(context(), ref("both"), AT_A);
+        a.store().setTags(context(), ref("tagged"), AT_A);
+        a.store().setTags(context(), ref("both"), AT_A);
         for (String key : List.of("deleted", "temporary")) {
             a.put(BUCKET, key, text("at a"));
             a.delete(BUCKET, key, Optional.empty());
         }
         a.store().setVersioning(context(), PHOTOS, Versioning.ENABLED);
         b.pair().promote(true);
-        b.store().tag(context(), ref("both"), AT_B);
+        b.store().setTags(context(), ref("both"), AT_B);
         rejoin(4);
         assertThat(stat(a, "tagged").publicId()).as("the secondary has the primary's settings").isEmpty();
 
@@ -139,7 +139,7 @@ class DivergentChangesTest extends TwoSites {
     }
 
     private List<String> conflicts(DivergenceQuery taken) throws Exception {
-        return changes().take(taken, Cursor.START).conflicts().stream().map(conflict -> conflict.entry().change())
+        return changes().recover(taken, Cursor.START).conflicts().stream().map(conflict -> conflict.entry().change())
                 .map(change -> change.kind() + " " + change.key().orElse(null)).toList();
     }
 
@@ -156,10 +156,10 @@ class DivergentChangesTest extends TwoSites {
     }
 
     private static void hold(SiteOnDisk site, String key, LegalHold hold) throws Exception {
-        site.store().lock(context(), ref(key), new ObjectLock.Change.Hold(hold), ObjectLock.Bypass.GOVERNANCE);
+        site.store().changeLock(context(), ref(key), new ObjectLock.Change.Hold(hold), ObjectLock.Bypass.GOVERNANCE);
     }
 
     private static void retain(SiteOnDisk site, String key, Optional<Retention> retention) throws Exception {
-        site.store().lock(context(), ref(key), new ObjectLock.Change.Retain(retention), ObjectLock.Bypass.NONE);
+        site.store().changeLock(context(), ref(key), new ObjectLock.Change.Retain(retention), ObjectLock.Bypass.NONE);
     }
 }

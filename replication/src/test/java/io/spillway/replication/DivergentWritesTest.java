@@ -38,16 +38,16 @@ class DivergentWritesTest extends TwoSites {
         a.put(BUCKET, "k", text("at a"));
         ObjectLock.Retention years = new ObjectLock.Retention(ObjectLock.Mode.COMPLIANCE,
                 Instant.parse("2050-01-01T00:00:00Z"));
-        a.store().lock(context(), ObjectRef.current(bucket, new ObjectKey("k")),
+        a.store().changeLock(context(), ObjectRef.current(bucket, new ObjectKey("k")),
                 new ObjectLock.Change.Retain(Optional.of(years)), ObjectLock.Bypass.NONE);
         b.pair().promote(true);
         b.put(BUCKET, "more", text("b"));
         b.fail(SiteOnDisk.Fault.NONE);
-        await("it is left behind", () -> !behind(a).isEmpty() && b.pair().leftBehind().unheard(ALL_LEFT).isEmpty());
+        await("it is left behind", () -> !behind(a).isEmpty() && b.pair().leftBehind().unreportedBuckets(ALL_LEFT).isEmpty());
 
         assertThat(b.pair().leftBehind().drop(ALL_LEFT, Optional.empty()).kept()).singleElement()
                 .satisfies(kept -> assertThat(kept.reason()).contains("locked"));
-        assertThat(b.pair().leftBehind().take(ALL_LEFT, Optional.empty(), Optional.empty()).done()).hasSize(1);
+        assertThat(b.pair().leftBehind().recover(ALL_LEFT, Optional.empty(), Optional.empty()).done()).hasSize(1);
         assertThat(b.store().stat(context(), ObjectRef.current(bucket, new ObjectKey("k"))).lock().retention())
                 .contains(years);
         assertThat(behind(a)).isEmpty();
@@ -71,23 +71,23 @@ class DivergentWritesTest extends TwoSites {
         b.delete(BUCKET, "alone-and-deleted", Optional.empty());
         b.put(BUCKET, "rewritten", text("at b"));
         DivergentWrites before = b.pair().leftBehind();
-        assertThatThrownBy(() -> before.take(ALL_LEFT, Optional.empty(), Optional.empty()))
+        assertThatThrownBy(() -> before.recover(ALL_LEFT, Optional.empty(), Optional.empty()))
                 .hasMessageContaining("has not yet reported its unreplicated writes in bucket photos");
         assertThat(before.list(ALL_LEFT, Optional.empty()).objects()).isEmpty();
-        assertThat(before.unheard(ALL_LEFT)).as("nobody knows yet what a had alone")
+        assertThat(before.unreportedBuckets(ALL_LEFT)).as("nobody knows yet what a had alone")
                 .containsExactly(new ContainerName(BUCKET));
         b.fail(SiteOnDisk.Fault.NONE);
         await("a follows", () -> !a.pair().isPrimary());
         awaitEqual(b, a, BUCKET);
         await("b tells of them too", () -> b.pair().lag().orElseThrow().left() == 6);
-        await("a has said all", () -> before.unheard(ALL_LEFT).isEmpty());
+        await("a has said all", () -> before.unreportedBuckets(ALL_LEFT).isEmpty());
         await("an alarm at b says so", () -> b.alarms().getOrDefault("site a, left behind", "").contains("6 objects"));
         b.delete(BUCKET, "deleted-later", Optional.empty());
         b.stop();
         b.open();
         DivergentWrites there = b.pair().leftBehind();
-        await("b knows again what a has", () -> b.pair().isPrimary() && there.unheard(ALL_LEFT).isEmpty());
-        DivergentWrites.Decided taken = there.take(ALL_LEFT, Optional.empty(), Optional.empty());
+        await("b knows again what a has", () -> b.pair().isPrimary() && there.unreportedBuckets(ALL_LEFT).isEmpty());
+        DivergentWrites.PageResult taken = there.recover(ALL_LEFT, Optional.empty(), Optional.empty());
         assertThat(taken.done()).extracting(left -> left.key().value()).containsExactly("alone", "older");
         assertThat(taken.kept()).extracting(kept -> kept.object().key() + ": " + kept.reason().substring(0, 14))
                 .containsExactly("alone-and-deleted: it was deleted", "deleted: it was deleted",
@@ -97,18 +97,18 @@ class DivergentWritesTest extends TwoSites {
         assertThat(b.read(BUCKET, "rewritten")).isEqualTo(text("at b"));
         assertThatThrownBy(() -> b.read(BUCKET, "deleted")).isInstanceOf(ObjectStoreException.NoSuchKey.class);
 
-        assertThat(there.take(named("deleted"), Optional.empty(), Optional.empty()).done()).hasSize(1);
+        assertThat(there.recover(named("deleted"), Optional.empty(), Optional.empty()).done()).hasSize(1);
         assertThat(b.read(BUCKET, "deleted")).isEqualTo(text("at a"));
-        assertThat(there.take(named("rewritten"), Optional.empty(), Optional.empty()).kept()).hasSize(1);
+        assertThat(there.recover(named("rewritten"), Optional.empty(), Optional.empty()).kept()).hasSize(1);
         assertThat(b.read(BUCKET, "rewritten")).isEqualTo(text("at b"));
 
         ContainerRef bucket = b.node().directory().findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
-        assertThat(b.node().directory().stream().isFollowed(bucket, Section.SINCE_CHOSEN)).isTrue();
+        assertThat(b.node().directory().stream().isFollowed(bucket, Section.SINCE_FAILOVER_FOLLOWER)).isTrue();
         assertThat(there.drop(ALL_LEFT, Optional.empty()).done()).hasSize(3);
         b.put(BUCKET, "more", text("b"));
         await("the log is kept no longer", () -> {
             b.skip(Duration.ofSeconds(20));
-            return !b.node().directory().stream().isFollowed(bucket, Section.SINCE_CHOSEN);
+            return !b.node().directory().stream().isFollowed(bucket, Section.SINCE_FAILOVER_FOLLOWER);
         });
     }
 
@@ -128,7 +128,7 @@ class DivergentWritesTest extends TwoSites {
         lose(List.of("alone", "old", "second"));
         b.put(BUCKET, "second", text("newer"));
         returnOfA(3);
-        DivergentWrites.Decided taken = b.pair().leftBehind().take(ALL_LEFT, Optional.empty(), Optional.empty());
+        DivergentWrites.PageResult taken = b.pair().leftBehind().recover(ALL_LEFT, Optional.empty(), Optional.empty());
         assertThat(taken.done()).extracting(left -> left.key().value()).containsExactly("alone", "old");
         assertThat(taken.kept()).singleElement()
                 .satisfies(kept -> assertThat(kept.reason()).contains("it was written again here at 2"));
@@ -150,7 +150,7 @@ class DivergentWritesTest extends TwoSites {
 
         lose(List.of("again"));
         returnOfA(2);
-        DivergentWrites.Decided taken = b.pair().leftBehind().take(ALL_LEFT, Optional.empty(), Optional.empty());
+        DivergentWrites.PageResult taken = b.pair().leftBehind().recover(ALL_LEFT, Optional.empty(), Optional.empty());
         assertThat(taken.done()).extracting(left -> left.key().value()).containsExactly("again");
         assertThat(taken.kept()).singleElement()
                 .satisfies(kept -> assertThat(kept.reason()).contains("clients may have changed it since the failover"));
@@ -169,7 +169,7 @@ class DivergentWritesTest extends TwoSites {
         VerificationReport _ = a.pair().failBack();
         awaitEqual(a, b, BUCKET);
         b.pair().promote(false);
-        await("b knows it again", () -> b.pair().leftBehind().unheard(ALL_LEFT).isEmpty());
+        await("b knows it again", () -> b.pair().leftBehind().unreportedBuckets(ALL_LEFT).isEmpty());
         assertThat(b.pair().leftBehind().list(ALL_LEFT, Optional.empty()).objects()).singleElement()
                 .satisfies(left -> assertThat(left.key().value()).isEqualTo("alone"));
     }
@@ -188,7 +188,7 @@ class DivergentWritesTest extends TwoSites {
         await("a follows", () -> !a.pair().isPrimary());
         awaitEqual(b, a, BUCKET);
         await("b knows what was left behind", () -> b.pair().lag().orElseThrow().left() == left
-                && b.pair().leftBehind().unheard(ALL_LEFT).isEmpty());
+                && b.pair().leftBehind().unreportedBuckets(ALL_LEFT).isEmpty());
     }
 
     @Test
@@ -205,9 +205,9 @@ class DivergentWritesTest extends TwoSites {
         }
         b.pair().promote(true);
         returnOfA(5);
-        assertThat(b.pair().leftBehind().take(ALL_LEFT, Optional.empty(), Optional.empty()).done()).hasSize(1);
+        assertThat(b.pair().leftBehind().recover(ALL_LEFT, Optional.empty(), Optional.empty()).done()).hasSize(1);
         assertThat(b.read(BUCKET, "k")).isEqualTo(text("version 4"));
-        assertThat(b.pair().leftBehind().take(ALL_LEFT, Optional.empty(), Optional.empty()).kept()).hasSize(4);
+        assertThat(b.pair().leftBehind().recover(ALL_LEFT, Optional.empty(), Optional.empty()).kept()).hasSize(4);
     }
 
     /** The other site has never heard of it, so nothing but the lost one can tell of it. */
@@ -231,7 +231,7 @@ class DivergentWritesTest extends TwoSites {
         assertThat(there.list(ALL_LEFT, Optional.empty()).objects())
                 .extracting(left -> left.bucket() + " " + left.key())
                 .containsExactly("solo large", "solo small");
-        assertThat(there.take(ALL_LEFT, Optional.empty(), Optional.empty()).kept()).isEmpty();
+        assertThat(there.recover(ALL_LEFT, Optional.empty(), Optional.empty()).kept()).isEmpty();
         assertThat(b.read("solo", "large")).isEqualTo(bytes(50_000, 3));
         assertThat(b.read("solo", "small")).isEqualTo(text("a"));
         b.skip(Duration.ofSeconds(10));

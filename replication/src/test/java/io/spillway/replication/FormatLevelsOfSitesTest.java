@@ -29,7 +29,7 @@ import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,7 +70,7 @@ class FormatLevelsOfSitesTest extends TwoSites {
     private void pairWithLevel23() throws Exception {
         b.close();
         Path directory = Files.createDirectories(folder.resolve("older/directory"));
-        try (NamespaceRefit level23 = NamespaceRefit.open(directory.resolve("directory.db"))) {
+        try (NamespaceRestore level23 = NamespaceRestore.open(directory.resolve("directory.db"))) {
             level23.commit(0);
         }
         b = site("older");

@@ -48,16 +48,16 @@ class InitialSyncTest extends TwoSites {
         bucket = entry.ref();
         var _ = b.node().directory().adoptContainer(entry).applied();
         a.node().directory().stream().follow(bucket, Section.SITE);
-        return take(next(b.node().directory().stream().standing(bucket)));
+        return take(next(b.node().directory().stream().replicationState(bucket)));
     }
 
     private Section next(Standing there) throws Exception {
-        return a.node().directory().stream().next(bucket, new Section.Ask(Section.SITE, there, List.of(), Map.of(),
+        return a.node().directory().stream().nextSection(bucket, new Section.Ask(Section.SITE, there, List.of(), Map.of(),
                 Map.of(), SECTION_BYTES, 0, Optional.of(true))).orElseThrow();
     }
 
     private Standing take(Section section) throws Exception {
-        return b.node().directory().stream().take(bucket, section, List.of());
+        return b.node().directory().stream().applySection(bucket, section, List.of());
     }
 
     /**
@@ -94,7 +94,7 @@ class InitialSyncTest extends TwoSites {
     }
 
     private boolean isWhole() throws Exception {
-        return b.node().directory().stream().standing(bucket).whole();
+        return b.node().directory().stream().replicationState(bucket).whole();
     }
 
     @Test

@@ -74,7 +74,7 @@ class LostSiteTest extends TwoSites {
         b.fail(SiteOnDisk.Fault.NONE);
         await("a knows what was left behind there", () -> {
             boolean follows = a.pair().site().orElseThrow().role() == Role.FOLLOWS;
-            boolean known = follows && a.pair().uncompared().isEmpty();
+            boolean known = follows && a.pair().uncomparedBuckets().isEmpty();
             assertThat(!known || !behind(a).isEmpty()).as("it is not said before that nothing was").isTrue();
             return known;
         });
@@ -84,17 +84,17 @@ class LostSiteTest extends TwoSites {
         assertThat(behind(a)).containsExactly("alone", "both");
 
         DivergentWrites here = a.pair().leftBehind();
-        assertThatThrownBy(() -> here.take(ALL_LEFT, Optional.empty(), Optional.empty()))
+        assertThatThrownBy(() -> here.recover(ALL_LEFT, Optional.empty(), Optional.empty()))
                 .hasMessageContaining("site b is the primary");
         DivergentWrites there = b.pair().leftBehind();
         assertThat(there.list(ALL_LEFT, Optional.empty()).objects()).extracting(left -> left.key() + " " + left.here())
                 .containsExactly("alone false", "both false");
-        DivergentWrites.Decided taken = there.take(ALL_LEFT, Optional.empty(), Optional.empty());
+        DivergentWrites.PageResult taken = there.recover(ALL_LEFT, Optional.empty(), Optional.empty());
         assertThat(taken.done()).extracting(left -> left.key().value()).containsExactly("alone");
         assertThat(taken.kept()).singleElement()
                 .satisfies(kept -> assertThat(kept.reason()).contains("it was written again here at 2"));
         assertThat(b.read(BUCKET, "alone")).isEqualTo(bytes(50_000, 3));
-        assertThat(there.take(named("both"), Optional.of(new ObjectKey("both-of-a")), Optional.empty()).done())
+        assertThat(there.recover(named("both"), Optional.of(new ObjectKey("both-of-a")), Optional.empty()).done())
                 .hasSize(1);
         assertThat(b.read(BUCKET, "both-of-a")).isEqualTo(text("at a"));
         awaitEqual(b, a, BUCKET);
@@ -248,13 +248,13 @@ class LostSiteTest extends TwoSites {
         b.put(BUCKET, "new", text("b"));
         b.fail(SiteOnDisk.Fault.NONE);
         await("a follows", () -> !a.pair().isPrimary() && holds(a, "new"));
-        assertThat(b.pair().verify().holds()).isFalse();
+        assertThat(b.pair().verify().passed()).isFalse();
 
         Files.write(chunk, sound);
         awaitEqual(a, b, BUCKET);
         assertThat(b.read(BUCKET, "bad")).isEqualTo(bytes(size, 1));
         await("nothing is late", () -> late(a).isEmpty() && late(b).isEmpty());
-        assertThat(b.pair().verify().holds()).isTrue();
+        assertThat(b.pair().verify().passed()).isTrue();
     }
 
     /** Its backup is older than what the other site has, and clients must not go on from there by themselves. */
@@ -280,7 +280,7 @@ class LostSiteTest extends TwoSites {
                 .contains("spillway site remove"));
         assertThat(a.pair().status().orElseThrow().site().role()).isEqualTo(Role.RESTORED);
         await("an alarm says so too", () -> a.alarms().containsKey("site b"));
-        a.pair().remove();
+        a.pair().unpair();
         assertThat(a.alarms()).isEmpty();
         a.put(BUCKET, "k", text("a"));
         assertThat(b.read(BUCKET, "k")).isEqualTo(text("b"));

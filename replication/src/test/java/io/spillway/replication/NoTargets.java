@@ -21,7 +21,7 @@ public final class NoTargets implements LocalTargets {
     }
 
     @Override
-    public void lookAgain() {
+    public void refreshOwnership() {
         // There is nothing to look at.
     }
 
@@ -46,7 +46,7 @@ public final class NoTargets implements LocalTargets {
     }
 
     @Override
-    public void takeKeys(String keys, Predicate<AccountName> shared) {
+    public void importKeys(String keys, Predicate<AccountName> shared) {
         // Nothing is encrypted with them here.
     }
 }

@@ -75,7 +75,7 @@ class ObjectUploaderTest extends TwoSites {
         a.create(BUCKET);
         a.pairWith(b, "*");
         awaitEqual(a, b, BUCKET);
-        await("the bucket is whole", () -> b.node().directory().stream().standing(bucket()).whole());
+        await("the bucket is whole", () -> b.node().directory().stream().replicationState(bucket()).whole());
     }
 
     private ContainerRef bucket() {
@@ -178,7 +178,7 @@ class ObjectUploaderTest extends TwoSites {
         assertThat(forOne.used()).isZero();
         b.stop();
         b.open();
-        assertThat(b.node().directory().stream().arrival(bucket(), item.version()).staged()).isOne();
+        assertThat(b.node().directory().stream().incomingWrite(bucket(), item.version()).staged()).isOne();
         b.fail(SiteOnDisk.Fault.NONE);
         awaitEqual(a, b, BUCKET);
     }
@@ -200,15 +200,15 @@ class ObjectUploaderTest extends TwoSites {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             assertThat(new ChangeReceiver(NamespaceName.DEFAULT, b.node(), b.keys(),
                     new PointerVerifier(RemoteChunks.NONE, threads), new NoTargets())
-                    .take(bucket(), section, Set.of()))
+                    .receive(bucket(), section, Set.of()))
                     .isInstanceOf(Message.Stands.class);
         }
         assertThat(b.contents(BUCKET)).isEqualTo(a.contents(BUCKET));
     }
 
     private Section unsent() throws Exception {
-        return a.node().directory().stream().next(bucket(), new Section.Ask(Section.SITE,
-                b.node().directory().stream().standing(bucket()), List.of(), Map.of(), Map.of(), MIB, Long.MAX_VALUE,
+        return a.node().directory().stream().nextSection(bucket(), new Section.Ask(Section.SITE,
+                b.node().directory().stream().replicationState(bucket()), List.of(), Map.of(), Map.of(), MIB, Long.MAX_VALUE,
                 Optional.empty()))
                 .orElseThrow();
     }
@@ -216,7 +216,7 @@ class ObjectUploaderTest extends TwoSites {
     private boolean deliver(Item.Version item, byte[] body, int piece, TransferMemory memory) throws Exception {
         int from = piece * MIB;
         Metachunk of = a.node().directory().metachunks(bucket(), item.version(), from, 1).getFirst();
-        return b.node().arriving().take(b.node().directory().findContainer(bucket()).orElseThrow(), item.version(),
+        return b.node().arriving().receivePiece(b.node().directory().findContainer(bucket()).orElseThrow(), item.version(),
                 new ArrivingChunks.Piece(item.key(), body.length, item.head().storagePolicy(), of.index(), of.offset(),
                         of.length(), of.blocks(), from - of.offset()),
                 ByteBuffer.wrap(body, from, Math.min(MIB, body.length - from)), memory);

@@ -36,14 +36,14 @@ class RefusedBucketTest extends TwoSites {
     void aDrillFailsAtEitherSiteUntilTheBucketIsDeselected() throws Exception {
         for (SiteOnDisk site : List.of(b, a)) {
             var drill = site.pair().drill();
-            assertThat(drill.holds()).isFalse();
+            assertThat(drill.passed()).isFalse();
             assertThat(drill.problems().orElseThrow()).singleElement().asString()
                     .startsWith("the secondary does not accept bucket taken");
         }
 
         select(BUCKET);
-        assertThat(b.pair().drill().holds()).isTrue();
-        assertThat(a.pair().drill().holds()).isTrue();
+        assertThat(b.pair().drill().passed()).isTrue();
+        assertThat(a.pair().drill().passed()).isTrue();
     }
 
     @Test
@@ -58,32 +58,32 @@ class RefusedBucketTest extends TwoSites {
 
     @Test
     void aRestartedSecondaryNamesItWhileThePrimaryIsDown() throws Exception {
-        assertThat(b.pair().drill().holds()).isFalse();
+        assertThat(b.pair().drill().passed()).isFalse();
         restartSecondaryAlone();
 
-        assertThat(a.pair().drill().holds()).isFalse();
+        assertThat(a.pair().drill().passed()).isFalse();
         assertThat(a.pair().status().orElseThrow().problem().orElseThrow()).contains("does not accept bucket taken");
     }
 
     @Test
     void aRestartDoesNotBringBackARefusalThatHasEnded() throws Exception {
-        assertThat(b.pair().drill().holds()).isFalse();
+        assertThat(b.pair().drill().passed()).isFalse();
         select(BUCKET);
-        assertThat(b.pair().drill().holds()).isTrue();
+        assertThat(b.pair().drill().passed()).isTrue();
         restartSecondaryAlone();
 
-        assertThat(a.pair().drill().holds()).isTrue();
+        assertThat(a.pair().drill().passed()).isTrue();
     }
 
     @Test
     void aLostPrimaryKeepsItsBucketWhenItReturns() throws Exception {
-        assertThat(b.pair().drill().holds()).isFalse();
+        assertThat(b.pair().drill().passed()).isFalse();
         failOverAndRejoin();
 
         assertThat(b.read(TAKEN, "k")).isEqualTo(text("b"));
         assertThat(a.pair().status().orElseThrow().alone()).containsExactly(TAKEN);
         a.pair().replicate(List.of("*"), List.of(), List.of());
-        assertThat(a.pair().drill().holds()).isFalse();
+        assertThat(a.pair().drill().passed()).isFalse();
     }
 
     @Test

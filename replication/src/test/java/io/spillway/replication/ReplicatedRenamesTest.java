@@ -55,11 +55,11 @@ class ReplicatedRenamesTest extends TwoSites {
                     a.rename(BUCKET, keys(a).get(random.nextInt(OBJECTS)), to);
                 }
             }
-            Optional<Section> next = a.node().directory().stream().next(bucket, new Section.Ask(Section.SITE,
-                    b.node().directory().stream().standing(bucket), List.of(), Map.of(), Map.of(), 1_700, 0,
+            Optional<Section> next = a.node().directory().stream().nextSection(bucket, new Section.Ask(Section.SITE,
+                    b.node().directory().stream().replicationState(bucket), List.of(), Map.of(), Map.of(), 1_700, 0,
                     Optional.empty()));
             if (next.isPresent()) {
-                assertThat(b.node().directory().stream().take(bucket, next.get(), List.of()).late()).isZero();
+                assertThat(b.node().directory().stream().applySection(bucket, next.get(), List.of()).late()).isZero();
                 assertThat(keys(b)).hasSize(OBJECTS);
             } else if (round >= 3) {
                 break;
@@ -84,7 +84,7 @@ class ReplicatedRenamesTest extends TwoSites {
         assertThat(behind(a)).containsExactly("saved");
         assertThat(b.pair().verify().equal()).isTrue();
         assertThat(b.pair().leftBehind().changes().list(ALL_LEFT, Cursor.START).entries()).isEmpty();
-        assertThat(b.pair().leftBehind().take(named("saved"), Optional.empty(), Optional.empty()).done()).hasSize(1);
+        assertThat(b.pair().leftBehind().recover(named("saved"), Optional.empty(), Optional.empty()).done()).hasSize(1);
         assertThat(b.read(BUCKET, "saved")).isEqualTo(bytes(SIZE, 3));
     }
 

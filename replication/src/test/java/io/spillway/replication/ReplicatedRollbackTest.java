@@ -73,7 +73,7 @@ class ReplicatedRollbackTest extends TwoSites {
             primary.put(BUCKET, "k1", bytes(100_000, ++seed));
             primary.put(BUCKET, "new" + seed, bytes(10, seed));
             primary.delete(BUCKET, "k" + (seed - 9), Optional.empty());
-            primary.store().tag(SiteOnDisk.context(), ObjectRef.current(new ContainerName(BUCKET), new ObjectKey("k0")),
+            primary.store().setTags(SiteOnDisk.context(), ObjectRef.current(new ContainerName(BUCKET), new ObjectKey("k0")),
                     new Tags(Map.of("n", "v" + seed)));
             awaitEqual(primary, secondary, BUCKET);
             if (!versioned) {
@@ -95,8 +95,8 @@ class ReplicatedRollbackTest extends TwoSites {
     /** Carries one section to the secondary, which is cut off. */
     private void sendSection(int mostBytes) throws Exception {
         DirectoryStream there = b.node().directory().stream();
-        there.take(bucket, a.node().directory().stream().next(bucket, new Section.Ask(Section.SITE,
-                there.standing(bucket), List.of(), Map.of(), Map.of(), mostBytes, 0, Optional.empty())).orElseThrow(),
+        there.applySection(bucket, a.node().directory().stream().nextSection(bucket, new Section.Ask(Section.SITE,
+                there.replicationState(bucket), List.of(), Map.of(), Map.of(), mostBytes, 0, Optional.empty())).orElseThrow(),
                 List.of());
     }
 
@@ -181,7 +181,7 @@ class ReplicatedRollbackTest extends TwoSites {
             b.node().directory().history().purge(bucket, moment());
             SiteOnDisk.await("the secondary drops the bucket", () -> {
                 int _ = b.node().collector().run();
-                b.node().directory().driveOn();
+                b.node().directory().resumePendingContainers();
                 return b.node().directory().findContainer(bucket).isEmpty();
             });
         }
@@ -192,7 +192,7 @@ class ReplicatedRollbackTest extends TwoSites {
                 () -> b.node().directory().findContainer(new ContainerName(BUCKET)).isPresent());
         awaitEqual(a, b, BUCKET);
         assertThat(b.contents(BUCKET)).isEqualTo(before);
-        assertThat(b.node().arriving().waiting(bucket, uncommitted)).as("its file may have been swept").isEmpty();
+        assertThat(b.node().arriving().findUncommitted(bucket, uncommitted)).as("its file may have been swept").isEmpty();
     }
 
     /** Leaves the secondary with the bytes of a version that no section commits. */
@@ -202,12 +202,12 @@ class ReplicatedRollbackTest extends TwoSites {
                 ObjectRef.current(new ContainerName(BUCKET), new ObjectKey("k1")));
         var blocks = a.node().directory().metachunks(bucket, known.version(), 0, 1).getFirst().blocks();
         VersionId version = VersionId.parse("ab".repeat(16));
-        assertThat(b.node().arriving().take(b.node().directory().findContainer(bucket).orElseThrow(), version,
+        assertThat(b.node().arriving().receivePiece(b.node().directory().findContainer(bucket).orElseThrow(), version,
                 new ArrivingChunks.Piece(new ObjectKey("brief"), body.length, known.storagePolicy(), 0, 0, body.length,
                         blocks, 0),
                 ByteBuffer.wrap(body), TransferMemory.NODE)).isTrue();
-        WriteId write = b.node().directory().stream().arrival(bucket, version).write();
-        assertThat(b.node().arriving().waiting(bucket, write)).isPresent();
+        WriteId write = b.node().directory().stream().incomingWrite(bucket, version).write();
+        assertThat(b.node().arriving().findUncommitted(bucket, write)).isPresent();
         return write;
     }
 }

@@ -27,7 +27,7 @@ import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Intent.Generation;
-import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Item;
@@ -41,10 +41,10 @@ import io.spillway.replication.site.Intervals;
 import io.spillway.replication.status.VerificationReport;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.journal.IntentJournal;
-import io.spillway.tier.pace.ClientsFirst;
+import io.spillway.tier.pace.MoveThrottle;
 import io.spillway.tier.run.Expirer;
 import io.spillway.tier.run.PolicyRun;
-import io.spillway.tier.run.RunCourse;
+import io.spillway.tier.run.RunControl;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.Spending;
 import org.junit.jupiter.api.Tag;
@@ -76,15 +76,15 @@ class RetainedCopiesTest extends TwoSites {
         };
     }
 
-    private static RunReport run(SiteOnDisk site, SiteCopies copies, PolicyVersion policy) throws Exception {
+    private static RunReport run(SiteOnDisk site, SiteReplicaVerifier copies, PolicyVersion policy) throws Exception {
         DirectoryEngine directory = site.node().directory();
         return new PolicyRun(directory.candidates(),
                 new IntentJournal(directory.transitions(), Failpoints.NONE, new SecureRandom(), Clock.systemUTC(),
-                        ClientsFirst.NOBODY),
+                        MoveThrottle.UNTHROTTLED),
                 _ -> Optional.empty(), new RunRequest(policy, Instant.now(), RunRequest.Reach.CHANGED),
-                Spending.Allowance.ALL, new Expirer(directory.expiry(), copies, _ -> Optional.of(policy),
+                Spending.Allowance.UNLIMITED, new Expirer(directory.expiry(), copies, _ -> Optional.of(policy),
                         directory::time, _ -> {}, policy),
-                RunCourse.WHOLE).run();
+                RunControl.FULL_RUN).run();
     }
 
     private static RunReport run(SiteOnDisk site) throws Exception {
@@ -135,8 +135,8 @@ class RetainedCopiesTest extends TwoSites {
         assertThat(directory.expiry().expire(bucket, rule, all.subList(0, 5)).expired()).isEqualTo(5);
         assertThat(directory.expiry().expire(bucket, rule, all.subList(5, 40)).waiting()).isGreaterThanOrEqualTo(30);
         awaitEqual(a, b, BUCKET);
-        List<Expiry.Expired> expired = directory.expiry().expired(bucket, "", Optional.empty(), 100);
-        assertThat(directory.expiry().bringBack(bucket, expired.stream().map(Expiry.Expired::version).toList(),
+        List<Expiry.Expired> expired = directory.expiry().listExpired(bucket, "", Optional.empty(), 100);
+        assertThat(directory.expiry().undelete(bucket, expired.stream().map(Expiry.Expired::version).toList(),
                 Instant.now().plusSeconds(3600))).hasSizeBetween(5, 10);
 
         awaitEqual(a, b, BUCKET);
@@ -160,9 +160,9 @@ class RetainedCopiesTest extends TwoSites {
 
         assertThat(problems(run(a))).containsExactly(waiting(2, "site b does not hold this version"));
         assertThat(holds(a, "large")).isFalse();
-        assertThat(a.pair().copies().look("b", bucket(a), List.of(large), large.length()))
+        assertThat(a.pair().copies().verifyReplicas("b", bucket(a), List.of(large), large.length()))
                 .as("whoever looks for a deleted object hears where it is")
-                .isEqualTo(new SiteCopies.Answer.Looked("site", List.of(SiteCopies.Copy.WHOLE), 0));
+                .isEqualTo(new SiteReplicaVerifier.Answer.Checked("site", List.of(SiteReplicaVerifier.Copy.WHOLE), 0));
         assertThat(a.read(BUCKET, "small")).isEqualTo(bytes(10, 4));
         assertThat(holds(a, "later")).isTrue();
         assertThat(b.contents(BUCKET)).isEqualTo(copy);
@@ -216,7 +216,7 @@ class RetainedCopiesTest extends TwoSites {
         a.store().copy(context(), new CopyRequest(large, large.container(), large.key(),
                 Optional.of(new ObjectAttributes(Map.of(), Map.of("state", "final"))), Set.of(), Optional.empty(),
                 WriteCondition.ALWAYS));
-        a.store().tag(context(), ObjectRef.current(large.container(), new ObjectKey("small")),
+        a.store().setTags(context(), ObjectRef.current(large.container(), new ObjectKey("small")),
                 new Tags(Map.of("project", "closed")));
 
         assertThat(problems(run(a))).containsExactly(
@@ -236,9 +236,9 @@ class RetainedCopiesTest extends TwoSites {
 
         Generation large = a.node().directory().candidates().current(bucket(a), new ObjectKey("large")).orElseThrow()
                 .generation();
-        assertThat(a.pair().copies().look("b", bucket(a), List.of(large), large.length()))
+        assertThat(a.pair().copies().verifyReplicas("b", bucket(a), List.of(large), large.length()))
                 .as("whoever only explains has nothing read")
-                .isEqualTo(new SiteCopies.Answer.Looked("site", List.of(SiteCopies.Copy.WHOLE), 0));
+                .isEqualTo(new SiteReplicaVerifier.Answer.Checked("site", List.of(SiteReplicaVerifier.Copy.WHOLE), 0));
         assertThat(problems(run(a))).containsExactly(waiting(1, "site b cannot read its copy of this version whole"));
         assertThat(b.alarms().get("copy of bucket photos")).startsWith("large cannot be read completely here (");
         assertThat(holds(a, "large")).isTrue();
@@ -255,7 +255,7 @@ class RetainedCopiesTest extends TwoSites {
         // It was heard a moment ago, and is cut off in the middle of what it says.
         b.fail(SiteOnDisk.Fault.NONE);
         await("b is heard",
-                () -> a.pair().copies().look("b", bucket(a), List.of(), 0) instanceof SiteCopies.Answer.Looked);
+                () -> a.pair().copies().verifyReplicas("b", bucket(a), List.of(), 0) instanceof SiteReplicaVerifier.Answer.Checked);
         b.fail((call, _) -> {
             byte[] _ = call.run();
             throw new IOException("cut off");
@@ -288,7 +288,7 @@ class RetainedCopiesTest extends TwoSites {
                 + " create it again under another name";
         await("a names the remedy", () -> a.pair().status().orElseThrow().problem().equals(Optional.of(remedy)));
         a.put(BUCKET, "newer", bytes(10, 3));
-        Thread.sleep(Intervals.RETRY.plus(Intervals.BEAT));
+        Thread.sleep(Intervals.RETRY.plus(Intervals.HEARTBEAT));
         assertThat(a.pair().status().orElseThrow().problem()).as("nothing else hides it").contains(remedy);
 
         a.create("photos-2");
@@ -304,8 +304,8 @@ class RetainedCopiesTest extends TwoSites {
         assertThat(b.pair().status().orElseThrow().kept()).containsExactly(BUCKET);
         assertThat(b.contents(BUCKET)).isEqualTo(copy);
 
-        a.pair().remove();
-        b.pair().remove();
+        a.pair().unpair();
+        b.pair().unpair();
         b.delete(BUCKET, "small", Optional.empty());
         b.delete(BUCKET, "large", Optional.empty());
         b.store().deleteContainer(context(), new ContainerName(BUCKET));
@@ -317,20 +317,20 @@ class RetainedCopiesTest extends TwoSites {
         begin();
         awaitEqual(a, b, BUCKET);
         DirectoryStream there = b.node().directory().stream();
-        Standing standing = there.standing(bucket(b));
+        Standing standing = there.replicationState(bucket(b));
         Section late = new Section(standing.epochs(), standing.position(), standing.position() + 1, Instant.now(),
                 Optional.empty(), Optional.empty(), List.of(new Item.Gone(new ObjectKey("small"), VersionId.NULL)),
                 Optional.empty(), Optional.empty(), Optional.empty());
         part();
         List<String> copy = b.contents(BUCKET);
 
-        assertThat(there.take(bucket(b), late, List.of())).isEqualTo(standing);
-        assertThatThrownBy(() -> there.goBack(bucket(b), 0)).hasMessageContaining("the copy here stays as it is");
+        assertThat(there.applySection(bucket(b), late, List.of())).isEqualTo(standing);
+        assertThatThrownBy(() -> there.rollBackTo(bucket(b), 0)).hasMessageContaining("the copy here stays as it is");
         assertThat(b.contents(BUCKET)).isEqualTo(copy);
         assertThat(problems(run(a))).isEmpty();
 
-        there.endCopy(bucket(b), Section.SITE);
-        assertThat(there.take(bucket(b), late, List.of()).position()).isEqualTo(late.to());
+        there.endReplicaRetention(bucket(b), Section.SITE);
+        assertThat(there.applySection(bucket(b), late, List.of()).position()).isEqualTo(late.to());
         assertThat(holds(b, "small")).as("it would have fitted").isFalse();
     }
 
@@ -342,10 +342,10 @@ class RetainedCopiesTest extends TwoSites {
     void whatChangesBehindTheProofStays() throws Exception {
         begin();
         part();
-        SiteCopies overwritten = (site, container, versions, read) -> {
-            SiteCopies.Answer answer = a.pair().copies().look(site, container, versions, read);
-            assertThat(answer).isEqualTo(new SiteCopies.Answer.Looked("site",
-                    List.of(SiteCopies.Copy.WHOLE, SiteCopies.Copy.WHOLE), 0));
+        SiteReplicaVerifier overwritten = (site, container, versions, read) -> {
+            SiteReplicaVerifier.Answer answer = a.pair().copies().verifyReplicas(site, container, versions, read);
+            assertThat(answer).isEqualTo(new SiteReplicaVerifier.Answer.Checked("site",
+                    List.of(SiteReplicaVerifier.Copy.WHOLE, SiteReplicaVerifier.Copy.WHOLE), 0));
             unchecked(() -> a.put(BUCKET, "small", bytes(10, 9)));
             return answer;
         };
@@ -359,10 +359,10 @@ class RetainedCopiesTest extends TwoSites {
         begin();
         part();
         AtomicInteger looks = new AtomicInteger();
-        SiteCopies rejoined = (site, container, versions, read) -> {
-            SiteCopies.Answer answer = a.pair().copies().look(site, container, versions, read);
+        SiteReplicaVerifier rejoined = (site, container, versions, read) -> {
+            SiteReplicaVerifier.Answer answer = a.pair().copies().verifyReplicas(site, container, versions, read);
             if (looks.getAndIncrement() == 0) {
-                assertThat(answer).isInstanceOf(SiteCopies.Answer.Looked.class);
+                assertThat(answer).isInstanceOf(SiteReplicaVerifier.Answer.Checked.class);
                 unchecked(() -> {
                     a.pair().replicate(List.of("*"), List.of(), List.of());
                     await("the bucket is sent", () -> a.pair().status().orElseThrow().buckets().containsKey(BUCKET));
@@ -395,8 +395,8 @@ class RetainedCopiesTest extends TwoSites {
                 .isInstanceOf(ObjectStoreException.ReadOnly.class)
                 .hasMessageContaining("bucket photos is read-only");
         // Rules of site b, such as the bucket's own lifecycle, which came from here.
-        run(b, (_, _, versions, _) -> new SiteCopies.Answer.Looked("other",
-                versions.stream().map(_ -> SiteCopies.Copy.WHOLE).toList(), 0),
+        run(b, (_, _, versions, _) -> new SiteReplicaVerifier.Answer.Checked("other",
+                versions.stream().map(_ -> SiteReplicaVerifier.Copy.WHOLE).toList(), 0),
                 policy("a", "container == \"photos\""));
         assertThat(b.contents(BUCKET)).isEqualTo(copy);
         assertThat(problems(run(a))).containsExactly(
@@ -414,8 +414,8 @@ class RetainedCopiesTest extends TwoSites {
         assertThat(a.contents(BUCKET)).isEqualTo(here);
         a.put(BUCKET, "newer", bytes(10, 4));
 
-        a.pair().remove();
-        b.pair().remove();
+        a.pair().unpair();
+        b.pair().unpair();
         assertThat(b.contents(BUCKET)).as("nobody loses anything when they part").isEqualTo(copy);
         b.put(BUCKET, "own", bytes(10, 5));
     }
@@ -438,9 +438,9 @@ class RetainedCopiesTest extends TwoSites {
         a.putAll(BUCKET, 1_200, number -> "n" + number, number -> bytes(100, number));
         part();
         AtomicInteger calls = new AtomicInteger();
-        SiteCopies counted = (site, container, versions, read) -> {
+        SiteReplicaVerifier counted = (site, container, versions, read) -> {
             calls.incrementAndGet();
-            return a.pair().copies().look(site, container, versions, read);
+            return a.pair().copies().verifyReplicas(site, container, versions, read);
         };
         RunReport report = run(a, counted, policy("b", "true"));
         assertThat(problems(report)).isEmpty();

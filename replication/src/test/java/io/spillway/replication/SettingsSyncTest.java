@@ -69,7 +69,7 @@ class SettingsSyncTest extends TwoSites {
 
     private void rejoin() throws Exception {
         b.fail(SiteOnDisk.Fault.NONE);
-        await("the first site follows", () -> a.pair().asOf().isPresent());
+        await("the first site follows", () -> a.pair().recoveryPoint().isPresent());
         var _ = b.pair().verify();
     }
 
@@ -103,8 +103,8 @@ class SettingsSyncTest extends TwoSites {
         iam(b, Map.of("both", "of b"));
         addKeys(a, "UNSENT");
         a.keys().remove("DELETED-AT-A");
-        b.keys().endAt("DELETED-AT-A", Optional.of(LATER));
-        a.keys().endAt("DELETED-AT-B", Optional.of(LATER));
+        b.keys().disableAt("DELETED-AT-A", Optional.of(LATER));
+        a.keys().disableAt("DELETED-AT-B", Optional.of(LATER));
         b.keys().remove("DELETED-AT-B");
 
         rejoin();
@@ -112,12 +112,12 @@ class SettingsSyncTest extends TwoSites {
         assertThat(b.identities().documents(PARTNER))
                 .isEqualTo(Map.of("role", "revoked", "user", "new", "both", "of b"));
         assertThat(keys(a)).containsExactly("KEPT", "UNSENT").isEqualTo(keys(b));
-        assertThat(b.pair().drill().holds()).isFalse();
+        assertThat(b.pair().drill().passed()).isFalse();
         await("the alarm", () -> b.alarms().toString().contains("identities/partner/both"));
         b.pair().resolve("identities/partner/both", SettingsSync.Side.SECONDARY);
         assertThat(b.identities().documents(PARTNER)).containsEntry("both", "of a")
                 .isEqualTo(a.identities().documents(PARTNER));
-        assertThat(b.pair().drill().holds()).isTrue();
+        assertThat(b.pair().drill().passed()).isTrue();
     }
 
     @Test
@@ -181,7 +181,7 @@ class SettingsSyncTest extends TwoSites {
 
         read(b);
 
-        assertThat(b.node().directory().stream().late(bucket(b), Optional.empty(), 10)).hasSize(1);
+        assertThat(b.node().directory().stream().lateSlots(bucket(b), Optional.empty(), 10)).hasSize(1);
     }
 
     private record Counted(Map<String, String> months) implements StateTable {
@@ -201,7 +201,7 @@ class SettingsSyncTest extends TwoSites {
         }
 
         @Override
-        public void absorb(NamespaceName namespace, String id, String value) {
+        public void mergeLegacyCounters(NamespaceName namespace, String id, String value) {
             months.merge(id, value, (ours, theirs) -> ours.contains(theirs) ? ours : ours + theirs);
         }
     }
@@ -278,8 +278,8 @@ class SettingsSyncTest extends TwoSites {
         awaitEqual(b, a, BUCKET);
 
         assertThat(a.pair().leftBehind().list(ALL_LEFT, Optional.empty()).objects()).hasSize(1);
-        await("the primary hears of it", () -> b.pair().leftBehind().countedThere() == 1);
-        assertThat(b.pair().leftBehind().take(named(KEY.value()), Optional.empty(), Optional.empty()).kept()).isEmpty();
+        await("the primary hears of it", () -> b.pair().leftBehind().peerCount() == 1);
+        assertThat(b.pair().leftBehind().recover(named(KEY.value()), Optional.empty(), Optional.empty()).kept()).isEmpty();
         assertThat(b.read(BUCKET, KEY.value())).isEqualTo(text("one"));
     }
 
@@ -297,7 +297,7 @@ class SettingsSyncTest extends TwoSites {
         assertThat(a.pair().leftBehind().changes().list(ALL_LEFT, DivergentChangePage.Cursor.START).entries())
                 .map(entry -> entry.container().name().value()).containsExactly("empty");
         await("the primary hears of it", () -> b.pair().leftBehind().changes().total().all() == 1);
-        assertThat(b.pair().leftBehind().changes().take(ALL_LEFT, DivergentChangePage.Cursor.START).done()).isOne();
+        assertThat(b.pair().leftBehind().changes().recover(ALL_LEFT, DivergentChangePage.Cursor.START).done()).isOne();
         b.put("empty", "first", text("b"));
         b.skip(Duration.ofSeconds(10));
         awaitEqual(b, a, "empty");

@@ -121,7 +121,7 @@ class SiteFaultIsolationTest extends TwoSites {
             b.put(BUCKET, key, text(key));
             SiteOnDisk.await(key, () -> holds(a, key));
         }
-        assertThat(b.node().directory().stream().standing(ref(b)).late()).isEqualTo(1);
+        assertThat(b.node().directory().stream().replicationState(ref(b)).late()).isEqualTo(1);
         assertThat(versions(a)).hasSize(4);
     }
 

@@ -55,9 +55,9 @@ final class SiteOfNodes implements AutoCloseable {
             Files.createDirectories(own);
             first = nodes.isEmpty();
             NodeCertificates certificates = first
-                    ? NodeCertificates.found(own.resolve("node.p12"), cluster, id, HOST)
-                    : NodeCertificates.accept(own.resolve("node.p12"),
-                            nodes.getFirst().self.certificates().forNode(id, HOST));
+                    ? NodeCertificates.createForNewCluster(own.resolve("node.p12"), cluster, id, HOST)
+                    : NodeCertificates.install(own.resolve("node.p12"),
+                            nodes.getFirst().self.certificates().issueFor(id, HOST));
             self = GroupMember.of(id, new NodeAddress(HOST, FreePorts.reserve()), certificates);
             server = new NodeServer(self.address(), certificates, call -> service.get().serve(call));
             if (!first) {
@@ -76,7 +76,7 @@ final class SiteOfNodes implements AutoCloseable {
         public void meet(ClusterNode opened) throws IOException {
             service.set(opened.service());
             if (first) {
-                opened.found(self);
+                opened.bootstrapCluster(self);
             } else {
                 opened.directory().join(self, addresses(), "");
             }
@@ -84,7 +84,7 @@ final class SiteOfNodes implements AutoCloseable {
 
         @Override
         public byte[] ask(byte[] call) throws IOException {
-            return leader().orElseThrow(() -> new IOException("none leads")).pair().answerForOther(call);
+            return leader().orElseThrow(() -> new IOException("none leads")).pair().handleForwardedCall(call);
         }
 
         void close() {
@@ -98,7 +98,7 @@ final class SiteOfNodes implements AutoCloseable {
     }
 
     private Optional<SiteOnDisk> leader() {
-        return nodes().stream().filter(node -> node.node().directory().leads()).findFirst();
+        return nodes().stream().filter(node -> node.node().directory().isLeader()).findFirst();
     }
 
     /** Those that run. */

@@ -84,7 +84,7 @@ class SiteOfNodesTest {
             putSome(a, "first-");
             SiteOnDisk.awaitEqual(a, b.other(), BUCKET);
             for (SiteOnDisk node : b.nodes()) {
-                assertThat(node.pair().asOf()).isPresent();
+                assertThat(node.pair().recoveryPoint()).isPresent();
                 assertThatThrownBy(() -> node.put(BUCKET, "refused", TwoSites.text("x")))
                         .isInstanceOf(ObjectStoreException.ReadOnly.class);
             }

@@ -99,7 +99,7 @@ final class SiteOnDisk implements AutoCloseable {
     /** A site that is busy with other tests is not silent; {@link #skip} makes one so. */
     static final ChangeSender.Timeouts QUICK = new ChangeSender.Timeouts(Duration.ofSeconds(3),
             Duration.ofMillis(300),
-            Duration.ofSeconds(30), Duration.ofMillis(100), ChangeSender.Timeouts.USUAL.answer(), 1 << 20);
+            Duration.ofSeconds(30), Duration.ofMillis(100), ChangeSender.Timeouts.DEFAULT.answer(), 1 << 20);
 
     /** On a machine that does ten other things, too. */
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -211,7 +211,7 @@ final class SiteOnDisk implements AutoCloseable {
                 new ClusterConfiguration(folder.resolve("directory"), List.of(folder.resolve("volume")), owner, storage,
                         ClusterConfiguration.Services.DEFAULT,
                         ClusterConfiguration.Profile.SMALL, Map.of(), others.self()),
-                new ClusterNode.Surroundings(authoriser, RemoteChunks.NONE, Clock.systemUTC(), random));
+                new ClusterNode.Dependencies(authoriser, RemoteChunks.NONE, Clock.systemUTC(), random));
         node = opened;
         others.meet(opened);
         MasterKey master = MasterKey.load(folder.resolve("master.key"), !opened.directory().holdsSecrets(),
@@ -236,8 +236,8 @@ final class SiteOnDisk implements AutoCloseable {
     /** What a test has chosen last. */
     private final class PresentChoice implements BucketSelector {
         @Override
-        public boolean isChosen(String site, AccountName account, ContainerName bucket) {
-            return choice.isChosen(site, account, bucket);
+        public boolean isSelected(String site, AccountName account, ContainerName bucket) {
+            return choice.isSelected(site, account, bucket);
         }
 
         @Override
@@ -355,9 +355,9 @@ final class SiteOnDisk implements AutoCloseable {
 
     /** Puts other policies in force. */
     void choose(BucketSelector other) throws IOException {
-        Set<ContainerRef> before = pair().chosen();
+        Set<ContainerRef> before = pair().selectedBuckets();
         choice = other;
-        pair().chooseAgain(before);
+        pair().reselectBuckets(before);
     }
 
     void fail(Fault other) {
@@ -386,7 +386,7 @@ final class SiteOnDisk implements AutoCloseable {
 
     /** Does to the pair what a restore from a backup does. */
     void restore() {
-        java.util.Objects.requireNonNull(stored).change(same -> same.in(Role.RESTORED, same.epoch()));
+        java.util.Objects.requireNonNull(stored).update(same -> same.withRole(Role.RESTORED, same.epoch()));
     }
 
     ObjectStore store() {
@@ -570,7 +570,7 @@ final class SiteOnDisk implements AutoCloseable {
         }
 
         @Override
-        public Map<ChecksumAlgorithm, byte[]> expected() {
+        public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
             return Map.of();
         }
     }

@@ -170,7 +170,7 @@ class SitePairTest extends TwoSites {
             assertThat(
                     new ChangeReceiver(NamespaceName.DEFAULT, b.node(), b.keys(),
                             new PointerVerifier(RemoteChunks.NONE, threads),
-                            new NoTargets()).where(ref))
+                            new NoTargets()).reportState(ref))
                     .isInstanceOf(Message.Failed.class);
         }
         a.pairWith(b, "*");
@@ -184,7 +184,7 @@ class SitePairTest extends TwoSites {
         a.pairWith(b, "*");
         a.put(BUCKET, "k", bytes(10, 1));
         ObjectRef ref = ObjectRef.current(bucket, new ObjectKey("k"));
-        a.store().lock(context(), ref, new ObjectLock.Change.Retain(Optional.of(new ObjectLock.Retention(
+        a.store().changeLock(context(), ref, new ObjectLock.Change.Retain(Optional.of(new ObjectLock.Retention(
                 ObjectLock.Mode.COMPLIANCE, Instant.parse("2100-01-01T00:00:00Z")))), ObjectLock.Bypass.NONE);
         a.store().tagContainer(context(), bucket, new Tags(java.util.Map.of("a", "b")));
         awaitEqual(a, b, BUCKET);
@@ -210,7 +210,7 @@ class SitePairTest extends TwoSites {
     private static void store(SiteOnDisk site, String key) throws Exception {
         var directory = site.node().directory();
         ContainerRef ref = directory.findContainer(new ContainerName(BUCKET)).orElseThrow().ref();
-        assertThat(directory.transitions().store(ref, new StoragePolicyName("archive-disks"),
+        assertThat(directory.transitions().setStoragePolicy(ref, new StoragePolicyName("archive-disks"),
                 List.of(directory.candidates().current(ref, new ObjectKey(key)).orElseThrow()))).isOne();
     }
 
@@ -247,7 +247,7 @@ class SitePairTest extends TwoSites {
         if (byPolicy) {
             a.choose(new BucketSelector() {
                 @Override
-                public boolean isChosen(String site, AccountName account, ContainerName bucket) {
+                public boolean isSelected(String site, AccountName account, ContainerName bucket) {
                     return false;
                 }
 
@@ -285,7 +285,7 @@ class SitePairTest extends TwoSites {
         var quick = SiteOnDisk.QUICK;
         a.close();
         a = new SiteOnDisk(folder.resolve("patient"), new ChangeSender.Timeouts(quick.bytes(), quick.late(),
-                quick.silence(), quick.turn(), NEVER, quick.large()));
+                quick.silence(), quick.timeSlice(), NEVER, quick.large()));
         AtomicInteger large = new AtomicInteger();
         CountDownLatch end = new CountDownLatch(1);
         b.fail((call, bytes) -> {
@@ -335,7 +335,7 @@ class SitePairTest extends TwoSites {
             a.put(BUCKET, "k" + puts++, bytes(100, puts));
         }
         int made = calls.get();
-        long rounds = (System.nanoTime() - begun) / Intervals.PAUSE.toNanos();
+        long rounds = (System.nanoTime() - begun) / Intervals.POLL.toNanos();
         assertThat(made).as("calls for " + puts + " writes").isBetween(3, (int) rounds + 5);
         awaitEqual(a, b, BUCKET);
     }
@@ -343,7 +343,7 @@ class SitePairTest extends TwoSites {
     /** More of them than are sent at a time, and each always has something new. */
     @Test
     void bucketsThatAreWrittenToAllTheTimeHoldUpNoOther() throws Exception {
-        var usual = ChangeSender.Timeouts.USUAL;
+        var usual = ChangeSender.Timeouts.DEFAULT;
         var endlessTurns = new ChangeSender.Timeouts(usual.bytes(), usual.late(), usual.silence(), NEVER,
                 usual.answer(), usual.large());
         try (SiteOnDisk busy = new SiteOnDisk(folder.resolve("busy"), endlessTurns);
@@ -432,7 +432,7 @@ class SitePairTest extends TwoSites {
         b.fail(SiteOnDisk.Fault.NONE);
         await("b has removed it", () -> b.node().directory().findContainer(new ContainerName("gone")).isEmpty());
         await("nothing waits", () -> a.node().directory().changeLog()
-                .pending(ChangeSender.FOLLOWER, Optional.empty(), 10).isEmpty());
+                .containersWithChanges(ChangeSender.FOLLOWER, Optional.empty(), 10).isEmpty());
         b.pair().promote(false);
         b.put(BUCKET, "k", text("b"));
     }
@@ -504,7 +504,7 @@ class SitePairTest extends TwoSites {
         a.pairWith(b, "*");
         awaitEqual(a, b, BUCKET);
         await("a knows that b has it",
-                () -> a.pair().status().orElseThrow().buckets().getOrDefault(BUCKET, BucketProgress.BEGINS).whole());
+                () -> a.pair().status().orElseThrow().buckets().getOrDefault(BUCKET, BucketProgress.NOT_STARTED).whole());
         b.cutOff();
         await("a has noticed", () -> !problem(a).isEmpty());
         a.skip(Duration.ofMinutes(1));
@@ -571,10 +571,10 @@ class SitePairTest extends TwoSites {
 
         a.create(BUCKET);
         a.pairWith(b, "*");
-        a.pair().move(List.of(a.endpoint()));
+        a.pair().setEndpoints(List.of(a.endpoint()));
         await("it is told", () -> a.pair().status().orElseThrow().problem()
                 .filter(problem -> problem.contains("points to this appliance itself")).isPresent());
-        a.pair().move(List.of(b.endpoint()));
+        a.pair().setEndpoints(List.of(b.endpoint()));
         a.put(BUCKET, "k", bytes(10, 1));
         awaitEqual(a, b, BUCKET);
     }

@@ -21,7 +21,7 @@ import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.transition.Expiry.Expired;
-import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.replication.protocol.DivergenceQuery;
 import io.spillway.replication.status.LateObject;
 import org.junit.jupiter.api.AfterEach;
@@ -60,9 +60,9 @@ abstract class TwoSites {
 
     void useLevel24AtB() throws Exception {
         b.close();
-        try (NamespaceRefit older = NamespaceRefit
+        try (NamespaceRestore older = NamespaceRestore
                 .open(Files.createDirectories(folder.resolve("older/directory")).resolve("directory.db"))) {
-            older.raise(FormatLevel.V24);
+            older.raiseLevel(FormatLevel.V24);
             older.commit(0);
         }
         b = site("older");
@@ -95,7 +95,7 @@ abstract class TwoSites {
                     case 0, 1, 2, 3 -> site.put(BUCKET, key, bytes(random.nextInt(9_000), random.nextLong()));
                     case 4 -> site.put(BUCKET, key, bytes(9_000 + random.nextInt(2_500_000), random.nextLong()));
                     case 5, 6 -> site.delete(BUCKET, key, Optional.empty());
-                    case 7 -> site.store().tag(context(), current, new Tags(java.util.Map.of("n", "" + i)));
+                    case 7 -> site.store().setTags(context(), current, new Tags(java.util.Map.of("n", "" + i)));
                     case 8 -> {
                         List<VersionId> versions = versions(site);
                         if (!versions.isEmpty()) {

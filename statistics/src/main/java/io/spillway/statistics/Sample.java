@@ -30,7 +30,7 @@ record Sample(long at, Map<String, Double> values) {
         return new Sample(timeOf(line), values);
     }
 
-    String line() {
+    String toLine() {
         return at + values.entrySet().stream().map(value -> " " + value).collect(Collectors.joining());
     }
 
@@ -38,7 +38,7 @@ record Sample(long at, Map<String, Double> values) {
         return values.getOrDefault(name, 0.0);
     }
 
-    Sample then(Sample later) {
+    Sample merge(Sample later) {
         Map<String, Double> both = new HashMap<>(later.values);
         values.forEach((name, value) -> {
             if (!name.startsWith("@")) {

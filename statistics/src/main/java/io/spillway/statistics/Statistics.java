@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import io.spillway.admin.StatisticsAnswer;
 import io.spillway.cluster.api.account.AccountUsage;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.view.ClusterView;
@@ -30,11 +30,11 @@ import org.slf4j.LoggerFactory;
 /** Samples the cluster while this node is the leader, and reads the history. */
 public final class Statistics implements UsageSource, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Statistics.class);
-    private static final Duration STEP = Duration.ofSeconds(Range.HOUR.step);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(Range.HOUR.step);
     /** A secondary that has never been complete is behind since 1970. */
     private static final Duration NEVER_COMPLETE = Duration.ofDays(3650);
     /** Without a quorum, the last write would delay the shutdown. */
-    private static final Duration LAST_SAVE = Duration.ofSeconds(1);
+    private static final Duration FINAL_SAVE_TIMEOUT = Duration.ofSeconds(1);
 
     private final BooleanSupplier leader;
     private final Supplier<List<String>> nodes;
@@ -51,7 +51,7 @@ public final class Statistics implements UsageSource, AutoCloseable {
     private long sampled = System.nanoTime();
 
     /** @param nodes collects the {@link Traffic} of each node */
-    public Statistics(KeptTexts rows, UsageLedger ledger, BooleanSupplier leader, Supplier<List<String>> nodes,
+    public Statistics(StateStore rows, UsageLedger ledger, BooleanSupplier leader, Supplier<List<String>> nodes,
             ClusterView view,
             TierStatistics census, PriceCatalog prices,
             Supplier<Optional<ReplicationLag>> site, Duration rpo, Clock clock) {
@@ -66,11 +66,11 @@ public final class Statistics implements UsageSource, AutoCloseable {
         series = new TimeSeries(rows);
         this.ledger = ledger;
         // Counting can take minutes, and must not hold up the samples.
-        tasks = List.of(PeriodicTask.diskBound("statistics-count", STEP.dividedBy(2), this::count).start(),
-                PeriodicTask.of("statistics", STEP, this::sample).start());
+        tasks = List.of(PeriodicTask.diskBound("statistics-count", SAMPLE_INTERVAL.dividedBy(2), this::countTiered).start(),
+                PeriodicTask.of("statistics", SAMPLE_INTERVAL, this::sample).start());
     }
 
-    private void count() throws InterruptedException {
+    private void countTiered() throws InterruptedException {
         try {
             tiered = leader.getAsBoolean() && !prices.places().isEmpty()
                     ? Optional.of(census.recent(tiered))
@@ -90,8 +90,8 @@ public final class Statistics implements UsageSource, AutoCloseable {
         try {
             Sample traffic = nodes.get().stream().map(Sample::parse).reduce(
                     new Sample(clock.instant().getEpochSecond(), Map.of(Sample.SECONDS, (sampled - before) / 1e9)),
-                    Sample::then);
-            if (series.add(ledger.extract(traffic).then(new Sample(0, levels())))) {
+                    Sample::merge);
+            if (series.add(ledger.extract(traffic).merge(new Sample(0, readGauges())))) {
                 save();
             }
         } catch (ObjectStoreException e) {
@@ -99,7 +99,7 @@ public final class Statistics implements UsageSource, AutoCloseable {
         }
     }
 
-    private Map<String, Double> levels() throws ObjectStoreException {
+    private Map<String, Double> readGauges() throws ObjectStoreException {
         Map<String, Double> values = new HashMap<>();
         Optional<TierStatistics.Count> count = tiered;
         count.ifPresent(counted -> counted.targets().forEach((target, held) -> {
@@ -142,7 +142,7 @@ public final class Statistics implements UsageSource, AutoCloseable {
     }
 
     @Override
-    public List<Line> of(YearMonth month) throws ObjectStoreException {
+    public List<UsageEntry> of(YearMonth month) throws ObjectStoreException {
         return ledger.read(month, clock.instant(), stored(census.latest()));
     }
 
@@ -176,9 +176,9 @@ public final class Statistics implements UsageSource, AutoCloseable {
 
     @Override
     public void close() {
-        PeriodicTask.drain(tasks, LAST_SAVE);
+        PeriodicTask.drain(tasks, FINAL_SAVE_TIMEOUT);
         if (leader.getAsBoolean()) {
-            Waits.join(Thread.startVirtualThread(this::save), LAST_SAVE);
+            Waits.join(Thread.startVirtualThread(this::save), FINAL_SAVE_TIMEOUT);
         }
     }
 }

@@ -28,20 +28,20 @@ record StorageCost(String currency, Money monthly, Optional<Double> saving) {
         String currency = "";
         Money monthly = Money.ZERO;
         for (String target : new TreeSet<>(prices.places().keySet())) {
-            Optional<MovePrice> price = prices.move(target);
-            TierStatistics.InTarget held = count.of(target);
+            Optional<MovePrice> price = prices.movePrice(target);
+            TierStatistics.TargetTotals held = count.of(target);
             if (price.isPresent() && (currency.isEmpty() || currency.equals(price.get().currency()))) {
                 currency = price.get().currency();
-                monthly = monthly.plus(price.get().standing(held.objects(), held.bytes()));
+                monthly = monthly.plus(price.get().existingStorageCost(held.objects(), held.bytes()));
             } else if (held.objects() > 0) {
                 monthly = monthly.plus(Money.UNKNOWN);
             }
         }
         Money total = monthly;
-        long freed = count.targets().values().stream().mapToLong(TierStatistics.InTarget::bytesOnlyThere).sum();
+        long freed = count.targets().values().stream().mapToLong(TierStatistics.TargetTotals::bytesOnlyThere).sum();
         return currency.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new StorageCost(currency, total, prices.disks()
+                : Optional.of(new StorageCost(currency, total, prices.localDiskPrice()
                         .filter(_ -> total.complete())
                         .map(perTib -> Double.parseDouble(perTib) * freed / TIB - total.amount())));
     }
@@ -73,17 +73,17 @@ record StorageCost(String currency, Money monthly, Optional<Double> saving) {
         tiered.ifPresent(count -> count.shares().forEach((share, held) -> {
             away.merge(share.account(), held.bytesOnlyThere(), Long::sum);
             for (String target : TargetRecords.members(share.target())) {
-                Optional<MovePrice> price = known.computeIfAbsent(target, prices::move);
-                TierStatistics.InTarget all = count.of(target);
+                Optional<MovePrice> price = known.computeIfAbsent(target, prices::movePrice);
+                TierStatistics.TargetTotals all = count.of(target);
                 add(items,
                         new UsageLedger.Item(share.account().value(), target, share.policy(),
                                 price.map(MovePrice::currency).orElse("")),
                         held.bytes(),
-                        price.map(tariff -> tariff.standing(all.objects(), all.bytes())).filter(Money::complete)
+                        price.map(tariff -> tariff.existingStorageCost(all.objects(), all.bytes())).filter(Money::complete)
                                 .map(money -> money.amount() / all.bytes()));
             }
         }));
-        Optional<Double> disks = prices.disks().map(perTib -> Double.parseDouble(perTib) / TIB);
+        Optional<Double> disks = prices.localDiskPrice().map(perTib -> Double.parseDouble(perTib) / TIB);
         String currency = tiered.filter(_ -> disks.isPresent()).flatMap(count -> of(count, prices))
                 .map(StorageCost::currency).orElse("");
         accounts.forEach(usage -> add(items, new UsageLedger.Item(usage.account().value(), "local", "", currency),

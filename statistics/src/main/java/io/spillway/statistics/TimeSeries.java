@@ -12,18 +12,18 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 
 /**
  * Samples in four resolutions, each a ring of replicated rows. A closed interval is summed up from the next finer ring; an open one
  * is computed when it is read. Only the samples since the last {@link #save} are in memory, so any leader can continue.
  */
 public final class TimeSeries {
-    private static final int PER_ROW = 6;
+    private static final int SAMPLES_PER_ROW = 6;
     /** Bounds the samples that wait while the metadata cannot be written. */
     private static final int MAX_UNSAVED = 60;
 
-    private final KeptTexts rows;
+    private final StateStore rows;
     private final List<Sample> unsaved = new CopyOnWriteArrayList<>();
 
     public enum Range {
@@ -54,7 +54,7 @@ public final class TimeSeries {
         }
     }
 
-    public TimeSeries(KeptTexts rows) {
+    public TimeSeries(StateStore rows) {
         this.rows = rows;
     }
 
@@ -64,7 +64,7 @@ public final class TimeSeries {
         if (unsaved.size() > MAX_UNSAVED) {
             unsaved.removeFirst();
         }
-        return unsaved.size() >= PER_ROW;
+        return unsaved.size() >= SAMPLES_PER_ROW;
     }
 
     void dropUnsaved() {
@@ -75,7 +75,7 @@ public final class TimeSeries {
     public List<Sample> read(Range range, long since, long now) {
         NavigableMap<Long, String> stored = stored(range, now);
         return Stream.concat(stored.tailMap(since).values().stream().map(Sample::parse),
-                after(stored, range, since, now).stream()).toList();
+                intervalsAfter(stored, range, since, now).stream()).toList();
     }
 
     /** Writes the coarse rings first, because writing a ring overwrites its oldest samples. */
@@ -83,19 +83,19 @@ public final class TimeSeries {
         List<Sample> saving = List.copyOf(unsaved);
         for (Range range : List.of(Range.values()).reversed()) {
             NavigableMap<Long, String> stored = stored(range, now);
-            long span = PER_ROW * range.step;
+            long span = SAMPLES_PER_ROW * range.step;
             SortedSet<Long> changed = new TreeSet<>();
             if (range != Range.HOUR && stored.containsKey(range.floor(now) - range.step)) {
                 continue;
             }
-            for (Sample sample : after(stored, range, range.oldest(now), now)) {
+            for (Sample sample : intervalsAfter(stored, range, range.oldest(now), now)) {
                 if (range == Range.HOUR || sample.at() < range.floor(now)) {
-                    stored.put(sample.at(), sample.line());
+                    stored.put(sample.at(), sample.toLine());
                     changed.add(sample.at() / span);
                 }
             }
             for (long row : changed) {
-                rows.keep(range.prefix() + row % (range.points / PER_ROW + 1),
+                rows.save(range.prefix() + row % (range.points / SAMPLES_PER_ROW + 1),
                         String.join("\n", stored.subMap(row * span, (row + 1) * span).values()));
             }
         }
@@ -104,19 +104,19 @@ public final class TimeSeries {
 
     private NavigableMap<Long, String> stored(Range range, long now) {
         NavigableMap<Long, String> lines = new TreeMap<>();
-        rows.all(range.prefix()).values().stream().flatMap(String::lines)
+        rows.list(range.prefix()).values().stream().flatMap(String::lines)
                 .forEach(line -> lines.put(Sample.timeOf(line), line));
         return new TreeMap<>(lines.headMap(now, true));
     }
 
     /** The intervals that follow the stored ones. */
-    private Collection<Sample> after(NavigableMap<Long, String> stored, Range range, long since, long now) {
+    private Collection<Sample> intervalsAfter(NavigableMap<Long, String> stored, Range range, long since, long now) {
         long from = stored.isEmpty() ? since : Math.max(since, stored.lastKey() + range.step);
         Map<Long, Sample> intervals = new TreeMap<>();
         for (Sample finer : range == Range.HOUR ? unsaved : read(Range.values()[range.ordinal() - 1], from, now)) {
             long at = range.floor(finer.at());
             if (at >= from && at <= now) {
-                intervals.merge(at, new Sample(at, finer.values()), Sample::then);
+                intervals.merge(at, new Sample(at, finer.values()), Sample::merge);
             }
         }
         return intervals.values();

@@ -26,11 +26,11 @@ public final class Traffic implements RequestObserver {
     static final String IMPORTED = "+imported";
     static final String TIERED = "+tiered";
     /** Joins a counter's name and an account. */
-    static final String OF_ACCOUNT = "/";
+    static final String ACCOUNT_SEPARATOR = "/";
     /** Bin n counts the requests that took less than 2^n microseconds, and at least half of that. */
     private static final List<String> BINS = IntStream.range(0, 33).mapToObj(bin -> "+t" + bin).toList();
     /** Counts left uncollected for this long are dropped, since they would show as a spike. */
-    private static final Duration STALE = Duration.ofMinutes(1);
+    private static final Duration STALE_AFTER = Duration.ofMinutes(1);
 
     private final Map<String, LongAdder> counts = new ConcurrentHashMap<>();
     private final Map<AccountName, Map<String, LongAdder>> accounts = new ConcurrentHashMap<>();
@@ -44,7 +44,7 @@ public final class Traffic implements RequestObserver {
     }
 
     @Override
-    public void ended(Request request) {
+    public void onRequestFinished(Request request) {
         String method = request.operation().map(S3Operation::method).orElse("GET");
         String kind = method.equals("GET") || method.equals("HEAD") ? READS : WRITES;
         count(counts, kind, request);
@@ -72,7 +72,7 @@ public final class Traffic implements RequestObserver {
 
     /** Returns what was counted since the last call, as a line of {@link Sample}. */
     public synchronized String collect() {
-        boolean stale = System.nanoTime() - collected > STALE.toNanos();
+        boolean stale = System.nanoTime() - collected > STALE_AFTER.toNanos();
         collected = System.nanoTime();
         Map<String, Double> values = new HashMap<>();
         counts.forEach((name, count) -> values.put(name, (double) count.sumThenReset()));
@@ -84,9 +84,9 @@ public final class Traffic implements RequestObserver {
             values.clear();
         }
         accounts.forEach((account, own) -> own
-                .forEach((name, count) -> values.put(name + OF_ACCOUNT + account, (double) count.sumThenReset())));
+                .forEach((name, count) -> values.put(name + ACCOUNT_SEPARATOR + account, (double) count.sumThenReset())));
         values.values().removeIf(value -> value == 0);
-        return new Sample(0, values).line();
+        return new Sample(0, values).toLine();
     }
 
     /** Interpolates a latency in seconds within its bin. */

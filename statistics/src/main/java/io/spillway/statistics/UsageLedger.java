@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.state.StateKind;
@@ -43,13 +43,13 @@ public final class UsageLedger implements StateTable {
             row -> Map.entry(new Item(row.text("account"), row.text("place"), row.text("policy"), row.text("currency")),
                     Sample.parse(row.text("sample"))),
             line -> List.of(line.getKey().account, line.getKey().place, line.getKey().policy, line.getKey().currency,
-                    line.getValue().line()));
+                    line.getValue().toLine()));
     private static final String PREFIX = ROWS.prefix();
     /** Keeps a row well within a log entry. */
-    private static final int PER_ROW = 100;
-    private static final int MONTHS = 13;
+    private static final int LINES_PER_ROW = 100;
+    private static final int RETAINED_MONTHS = 13;
 
-    private final KeptTexts rows;
+    private final StateStore rows;
     private final Map<Item, Sample> unsaved = new HashMap<>();
 
     /** The key of a ledger line. Requests have their own line, with an empty place. */
@@ -59,7 +59,7 @@ public final class UsageLedger implements StateTable {
         }
     }
 
-    public UsageLedger(KeptTexts rows) {
+    public UsageLedger(StateStore rows) {
         this.rows = rows;
     }
 
@@ -67,18 +67,18 @@ public final class UsageLedger implements StateTable {
     synchronized Sample extract(Sample traffic) {
         Map<String, Double> rest = new HashMap<>();
         traffic.values().forEach((name, value) -> {
-            String[] parts = name.split(Traffic.OF_ACCOUNT, 2);
+            String[] parts = name.split(Traffic.ACCOUNT_SEPARATOR, 2);
             if (parts.length == 1) {
                 rest.put(name, value);
             } else {
-                unsaved.merge(new Item(parts[1], "", "", ""), new Sample(0, Map.of(parts[0], value)), Sample::then);
+                unsaved.merge(new Item(parts[1], "", "", ""), new Sample(0, Map.of(parts[0], value)), Sample::merge);
             }
         });
         return new Sample(traffic.at(), rest);
     }
 
     /** @param stored the bytes and monthly cost of each item now; empty while they are unknown */
-    synchronized List<UsageSource.Line> read(YearMonth month, Instant now, Optional<Map<Item, Sample>> stored) {
+    synchronized List<UsageSource.UsageEntry> read(YearMonth month, Instant now, Optional<Map<Item, Sample>> stored) {
         return advance(month, now, stored).entrySet().stream()
                 .sorted(Comparator.comparing(line -> line.getKey().text()))
                 .map(line -> line(line.getKey(), line.getValue())).toList();
@@ -89,15 +89,15 @@ public final class UsageLedger implements StateTable {
         Map<Item, Sample> lines = advance(month, now, stored);
         // A failed write may still apply. Losing requests is better than charging them twice.
         store(month, lines, unsaved::remove);
-        for (String expired : rows.all(PREFIX + month.minusMonths(MONTHS + 1)).keySet()) {
-            rows.forget(expired);
+        for (String expired : rows.list(PREFIX + month.minusMonths(RETAINED_MONTHS + 1)).keySet()) {
+            rows.delete(expired);
         }
     }
 
     private void store(YearMonth month, Map<Item, Sample> lines, Consumer<Item> writing) throws ObjectStoreException {
         Set<String> surplus = new TreeSet<>(pages(month).ids());
         int number = 0;
-        for (var row : lines.entrySet().stream().gather(Gatherers.windowFixed(PER_ROW)).toList()) {
+        for (var row : lines.entrySet().stream().gather(Gatherers.windowFixed(LINES_PER_ROW)).toList()) {
             String name = String.format(Locale.ROOT, "%05d", number++);
             row.forEach(line -> writing.accept(line.getKey()));
             pages(month).put(name, row);
@@ -117,7 +117,7 @@ public final class UsageLedger implements StateTable {
     @Override
     public Map<String, String> read(NamespaceName namespace) {
         Map<String, String> months = new HashMap<>();
-        new TreeMap<>(rows.all(PREFIX)).forEach((row, text) -> kind().rows().partOf(namespace, row, text, rows::find)
+        new TreeMap<>(rows.list(PREFIX)).forEach((row, text) -> kind().rows().partOf(namespace, row, text, rows::find)
                 .ifPresent(lines -> months.merge(namespace.qualify(row.split("/")[1]), lines,
                         (first, more) -> first + "\n" + more)));
         return months;
@@ -148,7 +148,7 @@ public final class UsageLedger implements StateTable {
 
     /** Requests add up. Both sites may have counted the same storage, so the larger figure stands. Past months stay where they are. */
     @Override
-    public synchronized void absorb(NamespaceName namespace, String id, String value) throws ObjectStoreException {
+    public synchronized void mergeLegacyCounters(NamespaceName namespace, String id, String value) throws ObjectStoreException {
         YearMonth month = YearMonth.parse(NamespaceName.local(id));
         if (isOver(month)) {
             return;
@@ -168,7 +168,7 @@ public final class UsageLedger implements StateTable {
     }
 
     private boolean isOver(YearMonth month) {
-        return !rows.all(PREFIX + month.plusMonths(1) + "/").isEmpty();
+        return !rows.list(PREFIX + month.plusMonths(1) + "/").isEmpty();
     }
 
     private static Map<String, Double> totals(Map<Item, Sample> lines, String measure) {
@@ -195,9 +195,9 @@ public final class UsageLedger implements StateTable {
             Sample empty = new Sample(until, Map.of());
             stored.ifPresent(current -> {
                 current.keySet().forEach(item -> lines.putIfAbsent(item, empty));
-                lines.replaceAll((item, last) -> last.then(current.getOrDefault(item, empty)));
+                lines.replaceAll((item, last) -> last.merge(current.getOrDefault(item, empty)));
             });
-            unsaved.forEach((item, requests) -> lines.put(item, lines.getOrDefault(item, empty).then(requests)));
+            unsaved.forEach((item, requests) -> lines.put(item, lines.getOrDefault(item, empty).merge(requests)));
         }
         return lines;
     }
@@ -230,9 +230,9 @@ public final class UsageLedger implements StateTable {
         return lines;
     }
 
-    private static UsageSource.Line line(Item item, Sample sample) {
+    private static UsageSource.UsageEntry line(Item item, Sample sample) {
         boolean priced = sample.values().containsKey(ACCRUED) || sample.values().containsKey(Sample.COST);
-        return new UsageSource.Line(new AccountName(item.account), item.place, item.policy, (long) sample.get(BYTES),
+        return new UsageSource.UsageEntry(new AccountName(item.account), item.place, item.policy, (long) sample.get(BYTES),
                 sample.get(BYTE_MONTHS), (long) sample.get(Traffic.READS), (long) sample.get(Traffic.WRITES),
                 (long) sample.get(Traffic.RECEIVED), (long) sample.get(Traffic.SENT),
                 priced ? OptionalDouble.of(sample.get(ACCRUED)) : OptionalDouble.empty(),

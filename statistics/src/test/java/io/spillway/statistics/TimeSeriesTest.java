@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.policy.price.Money;
 import io.spillway.statistics.TimeSeries.Range;
 import org.junit.jupiter.api.Test;
@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.within;
 
 class TimeSeriesTest {
     private static final long START = Instant.parse("2027-04-01T00:00:00Z").getEpochSecond();
-    private final KeptTexts rows = new KeptTexts.InMemoryTexts();
+    private final StateStore rows = new StateStore.InMemoryStateStore();
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
@@ -50,7 +50,7 @@ class TimeSeriesTest {
             series.save(now);
         }
         assertThat(now - START).isGreaterThan(Duration.ofDays(400).toSeconds());
-        assertThat(rows.all("")).hasSizeLessThanOrEqualTo(235);
+        assertThat(rows.list("")).hasSizeLessThanOrEqualTo(235);
     }
 
     private static Sample expected(long at, List<Sample> raw) {

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.functions.api.UsageSource;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +17,7 @@ class UsageLedgerTest {
     private static final YearMonth APRIL = YearMonth.of(2027, 4);
     private static final Instant BEGIN = Instant.parse("2027-04-01T00:00:00Z");
 
-    private final KeptTexts rows = new KeptTexts.InMemoryTexts();
+    private final StateStore rows = new StateStore.InMemoryStateStore();
 
     private static Optional<Map<UsageLedger.Item, Sample>> stored(double bytes) {
         return Optional.of(Map.of(new UsageLedger.Item("lab", "cold", "old", "USD"),
@@ -32,11 +32,11 @@ class UsageLedgerTest {
         var ledger = new UsageLedger(rows);
         ledger.save(midMay, Optional.of(Map.of()));
 
-        UsageSource.Line april = ledger.read(APRIL, midMay, stored(7)).getFirst();
+        UsageSource.UsageEntry april = ledger.read(APRIL, midMay, stored(7)).getFirst();
         assertThat(april.bytes()).isEqualTo(300);
         assertThat(april.byteMonths()).isEqualTo(200);
         assertThat(april.cost()).hasValue(20);
-        UsageSource.Line may = ledger.read(APRIL.plusMonths(1), midMay.plusSeconds(9999), Optional.empty()).getFirst();
+        UsageSource.UsageEntry may = ledger.read(APRIL.plusMonths(1), midMay.plusSeconds(9999), Optional.empty()).getFirst();
         assertThat(may.bytes()).isZero();
         assertThat(may.cost()).hasValue(15);
     }
@@ -59,7 +59,7 @@ class UsageLedgerTest {
     @Test
     void aPromotedSiteGoesOnWithThePrimarysLedgerAndKeepsItsOtherNamespaces() throws Exception {
         var primary = new UsageLedger(rows);
-        var secondary = new UsageLedger(new KeptTexts.InMemoryTexts());
+        var secondary = new UsageLedger(new StateStore.InMemoryStateStore());
         Sample copy = new Sample(0, Map.of(UsageLedger.BYTES, 7.0));
         secondary.save(BEGIN, Optional.of(Map.of(new UsageLedger.Item("lab", "local", "", ""), copy,
                 new UsageLedger.Item("own~lab", "local", "", ""), copy)));
@@ -89,7 +89,7 @@ class UsageLedgerTest {
 
     @Test
     void whatAFormerPrimaryCountedThisMonthIsAddedOnce() throws Exception {
-        var former = new UsageLedger(new KeptTexts.InMemoryTexts());
+        var former = new UsageLedger(new StateStore.InMemoryStateStore());
         var primary = new UsageLedger(rows);
         Instant switchover = BEGIN.plus(Duration.ofDays(15));
         former.save(BEGIN, stored(100));
@@ -99,7 +99,7 @@ class UsageLedgerTest {
         primary.save(switchover, stored(100));
 
         for (int attempt = 0; attempt < 2; attempt++) {
-            primary.absorb(NamespaceName.DEFAULT, "2027-04", former.read(NamespaceName.DEFAULT).get("2027-04"));
+            primary.mergeLegacyCounters(NamespaceName.DEFAULT, "2027-04", former.read(NamespaceName.DEFAULT).get("2027-04"));
             primary.save(switchover, stored(100));
         }
 

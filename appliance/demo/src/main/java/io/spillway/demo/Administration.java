@@ -74,11 +74,11 @@ final class Administration implements AutoCloseable {
     }
 
     /** Begins a run and does not wait for it. */
-    RunAnswer begin(String policy, Instant at) throws UnreachableException, RefusedException {
+    RunAnswer startRun(String policy, Instant at) throws UnreachableException, RefusedException {
         return client.call(PolicyCalls.startRun(policy, at.toString())).run();
     }
 
-    RunAnswer look(RunAnswer run) throws UnreachableException, RefusedException {
+    RunAnswer refreshRun(RunAnswer run) throws UnreachableException, RefusedException {
         return client.call(PolicyCalls.run(run.policy(), run.run()));
     }
 
@@ -89,8 +89,8 @@ final class Administration implements AutoCloseable {
     }
 
     /** Returns a join token for a new node. */
-    String inviteNode(Map<String, String> wish) throws UnreachableException, RefusedException {
-        return client.call(ClusterCalls.invite(wish))
+    String inviteNode(Map<String, String> options) throws UnreachableException, RefusedException {
+        return client.call(ClusterCalls.invite(options))
                 .token();
     }
 
@@ -127,7 +127,7 @@ final class Administration implements AutoCloseable {
     }
 
     /** Promotes this site to primary without contacting the other site. */
-    void promoteWithoutTheOther() throws UnreachableException, RefusedException {
+    void forcePromote() throws UnreachableException, RefusedException {
         client.execute(SiteCalls.promote(true));
     }
 
@@ -137,7 +137,7 @@ final class Administration implements AutoCloseable {
     }
 
     /** Returns the keys that this site had not replicated at the time of the failover. */
-    Set<String> leftBehind(String bucket) throws UnreachableException, RefusedException {
+    Set<String> listUnreplicatedKeys(String bucket) throws UnreachableException, RefusedException {
         Set<String> keys = new HashSet<>();
         Map<String, String> from = Map.of("bucket", bucket);
         LeftBehindAnswer page;
@@ -164,12 +164,12 @@ final class Administration implements AutoCloseable {
      */
     record MoveCount(long moved, long released, long open) {
         static MoveCount of(RunAnswer run) {
-            long released = states(run, List.of("released"));
-            return new MoveCount(released + states(run, List.of("committed")), released,
-                    states(run, List.of("planned", "uploading", "uploaded", "verified")));
+            long released = countInStates(run, List.of("released"));
+            return new MoveCount(released + countInStates(run, List.of("committed")), released,
+                    countInStates(run, List.of("planned", "uploading", "uploaded", "verified")));
         }
 
-        private static long states(RunAnswer run, List<String> names) {
+        private static long countInStates(RunAnswer run, List<String> names) {
             return run.rules().stream().map(RunAnswer.Rule::states).map(Map::entrySet).flatMap(Set::stream)
                     .filter(entry -> names.contains(entry.getKey())).mapToLong(Map.Entry::getValue).sum();
         }

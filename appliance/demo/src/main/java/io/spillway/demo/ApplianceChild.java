@@ -37,7 +37,7 @@ final class ApplianceChild implements AutoCloseable {
     static final String ANY_PORT = HOST + ":0";
     private static final String MAIN = "io.spillway.appliance.Main";
     private static final Pattern READY = Pattern.compile("ready s3=(\\S+) admin=(\\S+) data=.*");
-    private static final Pattern PAGES = Pattern.compile("pages (\\S+).*");
+    private static final Pattern DASHBOARD_LINE = Pattern.compile("pages (\\S+).*");
     /** Startup takes seconds, but may take minutes on a busy machine. */
     private static final long START_SECONDS = 300;
     /** By default, a local copy is released an hour after its move. */
@@ -65,7 +65,7 @@ final class ApplianceChild implements AutoCloseable {
      *
      * @param credentials the file with its clients' access key
      */
-    record Launch(Path data, Path log, Path credentials, String s3, String admin, List<Object> more) {
+    record Launch(Path data, Path log, Path credentials, String s3, String admin, List<Object> extraArguments) {
         /** Uses the default ports, or any free ports if those are taken. */
         static Launch on(DemoFolder folder) {
             return ofNode(1, folder.appliance(), folder.log(), folder.credentials());
@@ -74,7 +74,7 @@ final class ApplianceChild implements AutoCloseable {
         /** On the ports of the node with this number, counted from 1, or on any if those are taken. */
         static Launch ofNode(int number, Path data, Path log, Path credentials) {
             int port = PORTS.get(number - 1);
-            boolean free = free(port) && free(port + 1);
+            boolean free = isPortFree(port) && isPortFree(port + 1);
             return new Launch(data, log, credentials, free ? HOST + ":" + port : ANY_PORT,
                     free ? HOST + ":" + (port + 1) : ANY_PORT, List.of());
         }
@@ -93,7 +93,7 @@ final class ApplianceChild implements AutoCloseable {
         List<Object> options() {
             List<Object> arguments = new ArrayList<>(List.of("--s3", s3, "--admin", admin));
             SETTINGS.forEach(setting -> arguments.addAll(List.of("--set", setting)));
-            arguments.addAll(more);
+            arguments.addAll(extraArguments);
             return arguments;
         }
 
@@ -113,7 +113,7 @@ final class ApplianceChild implements AutoCloseable {
             return process;
         }
 
-        private static boolean free(int port) {
+        private static boolean isPortFree(int port) {
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.ofLiteral(HOST))) {
                 return socket.isBound();
             } catch (IOException _) {
@@ -138,7 +138,7 @@ final class ApplianceChild implements AutoCloseable {
             }
             List<ApplianceChild> serving = new ArrayList<>();
             for (int i = 0; i < launches.size(); i++) {
-                serving.add(serving(processes.get(i), launches.get(i)));
+                serving.add(awaitReady(processes.get(i), launches.get(i)));
             }
             return serving;
         } catch (IOException e) {
@@ -146,9 +146,9 @@ final class ApplianceChild implements AutoCloseable {
         }
     }
 
-    private static ApplianceChild serving(ChildProcess child, Launch launch)
+    private static ApplianceChild awaitReady(ChildProcess child, Launch launch)
             throws DemoException, CredentialsException, InterruptedException, IOException {
-        Matcher ready = READY.matcher(line(child.process()));
+        Matcher ready = READY.matcher(readLine(child.process()));
         if (!ready.matches()) {
             throw new DemoException("the appliance did not start: " + lastLine(launch.log())
                     + "; its log is " + launch.log());
@@ -183,7 +183,7 @@ final class ApplianceChild implements AutoCloseable {
     }
 
     /** Restarts a stopped node with the same data directory and addresses. */
-    ApplianceChild startAgain(Children children) throws DemoException, CredentialsException, InterruptedException {
+    ApplianceChild restart(Children children) throws DemoException, CredentialsException, InterruptedException {
         close();
         return start(children, new Launch(launch.data(), launch.log(), launch.credentials(), address(s3Address),
                 address(adminAddress), List.of()));
@@ -201,18 +201,18 @@ final class ApplianceChild implements AutoCloseable {
     }
 
     void printAddresses(Narration narration, CommandText commands) throws DemoException, InterruptedException {
-        narration.line("\nDashboard    %s\nS3 endpoint  %s\nCredentials  %s".formatted(pages(), s3Address,
+        narration.line("\nDashboard    %s\nS3 endpoint  %s\nCredentials  %s".formatted(readDashboardLink(), s3Address,
                 commands.shorten(launch.credentials())));
     }
 
     /** Returns the dashboard's sign-in link from the second line of output. Call it only once. */
-    String pages() throws DemoException, InterruptedException {
-        Matcher pages = PAGES.matcher(line(child.process()));
+    String readDashboardLink() throws DemoException, InterruptedException {
+        Matcher pages = DASHBOARD_LINE.matcher(readLine(child.process()));
         return pages.matches() ? pages.group(1) : adminAddress.toString();
     }
 
     /** Returns the next line of output, or an empty string if the process has exited. */
-    private static String line(Process process) throws DemoException, InterruptedException {
+    private static String readLine(Process process) throws DemoException, InterruptedException {
         BufferedReader output = process.inputReader();
         CompletableFuture<@Nullable String> line = CompletableFuture.supplyAsync(() -> {
             try {

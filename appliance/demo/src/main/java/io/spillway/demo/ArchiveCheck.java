@@ -15,7 +15,7 @@ import io.spillway.admin.TransferAnswer.Volume;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.demo.ObjectReader.MissingObjectException;
 import io.spillway.demo.ObjectReader.ObjectName;
-import io.spillway.demo.ObjectReader.Seen;
+import io.spillway.demo.ObjectReader.ObjectSummary;
 import io.spillway.transfer.folder.FileNames;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
@@ -27,10 +27,10 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
  */
 record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, long objects) {
     /** An error names at most this many files. */
-    private static final int SHOWN = 5;
+    private static final int MAX_REPORTED_FILES = 5;
 
     /** Counts the objects and bytes that are listed in a class other than STANDARD. */
-    static Volume tiered(S3Connection s3) throws DemoException {
+    static Volume countTiered(S3Connection s3) throws DemoException {
         LongAdder count = new LongAdder();
         LongAdder bytes = new LongAdder();
         s3.eachPage(DemoPolicy.BUCKET, page -> page.values().stream()
@@ -55,12 +55,12 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
     /** Compares regular files, except those with the given keys. The bytes of links are compared after an export. */
     String readBack(Set<String> lost) throws DemoException {
         LongAdder compared = new LongAdder();
-        each("Reading objects", (name, seen) -> {
+        compareAll("Reading objects", (name, seen) -> {
             if (lost.contains(name.key())) {
                 return true;
             }
             String read = s3.readWhole(name, seen.size()).whole();
-            Path file = below(source.root(), name);
+            Path file = pathOf(source.root(), name);
             if (!Files.isRegularFile(file, NOFOLLOW_LINKS)) {
                 return true;
             }
@@ -75,7 +75,7 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
     /** Fails unless the export has every file of the source, and every object equals its original. */
     String compareWith(Path exported) throws DemoException, IOException {
         requireEveryFile(source, exported);
-        each("Comparing files", (name, _) -> isSameFile(below(source.root(), name), below(exported, name)));
+        compareAll("Comparing files", (name, _) -> isSameFile(pathOf(source.root(), name), pathOf(exported, name)));
         return "%,d exported files have the contents, times and modes of their originals, and none is missing."
                 .formatted(objects);
     }
@@ -85,11 +85,11 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
         List<Path> missing = new ArrayList<>();
         List<Path> unreadable = new ArrayList<>();
         source.forEachFile((file, _) -> {
-            if (missing.size() < SHOWN && !Files.isRegularFile(exported.resolve(file), NOFOLLOW_LINKS)) {
+            if (missing.size() < MAX_REPORTED_FILES && !Files.isRegularFile(exported.resolve(file), NOFOLLOW_LINKS)) {
                 missing.add(file);
             }
         }, file -> {
-            if (unreadable.size() < SHOWN) {
+            if (unreadable.size() < MAX_REPORTED_FILES) {
                 unreadable.add(file);
             }
         });
@@ -112,22 +112,22 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
                 && one.permissions().equals(other.permissions());
     }
 
-    private static Path below(Path root, ObjectName name) {
+    private static Path pathOf(Path root, ObjectName name) {
         return FileNames.path(FileNames.text(root) + "/" + name.key().replaceFirst("/$", ""));
     }
 
     private interface Comparison {
-        boolean agrees(ObjectName name, Seen seen) throws DemoException, MissingObjectException, IOException;
+        boolean agrees(ObjectName name, ObjectSummary seen) throws DemoException, MissingObjectException, IOException;
     }
 
     /** Compares every object, and fails at the first difference or if the count is wrong. */
-    private void each(String what, Comparison comparison) throws DemoException {
+    private void compareAll(String what, Comparison comparison) throws DemoException {
         LongAdder listed = new LongAdder();
         try (Narration.Count count = narration.count(what, objects)) {
             s3.eachPage(DemoPolicy.BUCKET, page -> {
                 listed.add(page.size());
                 try {
-                    Crowd.each(page.entrySet(), object -> {
+                    ParallelTasks.forEach(page.entrySet(), object -> {
                         compare(comparison, object);
                         count.step();
                     });
@@ -142,7 +142,7 @@ record ArchiveCheck(S3Connection s3, SourceTree source, Narration narration, lon
         }
     }
 
-    private static void compare(Comparison comparison, Map.Entry<ObjectName, Seen> object) throws DemoException {
+    private static void compare(Comparison comparison, Map.Entry<ObjectName, ObjectSummary> object) throws DemoException {
         try {
             if (!comparison.agrees(object.getKey(), object.getValue())) {
                 throw new DemoException(object.getKey() + " differs from its source file");

@@ -36,13 +36,13 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
         narration.step("Start tiering, and kill the node in the middle of the run",
                 () -> new KilledRun(terminal, node).perform(due));
         narration.step("Finish the run", () -> finishRun(due));
-        narration.step("Read every file back over S3", () -> narration.say(check(objects).readBack(Set.of())));
+        narration.step("Read every file back over S3", () -> narration.printParagraph(check(objects).readBack(Set.of())));
         narration.step("Protect the files that stayed local", this::protect);
         narration.step("Lose the node, with its disk and its keys", node::destroy);
         narration.step("Restore it from the target and the recovery key", node::restore);
         narration.step("Export the bucket, and compare every file with its original", () -> {
             terminal.show("bucket", "export", DemoPolicy.BUCKET, terminal.folder().exported(), "--wait");
-            narration.say(check(objects).compareWith(terminal.folder().exported()));
+            narration.printParagraph(check(objects).compareWith(terminal.folder().exported()));
         });
         return "Every imported file survived a crash and the loss of the node.";
     }
@@ -63,14 +63,14 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
     private Volume estimate() throws Exception {
         Narration narration = terminal.narration();
         terminal.writePolicy(policy.text());
-        String place = node.cloud().place();
+        String place = node.cloud().pricingLocation();
         BillAnswer bill = terminal.showAndRead(BillAnswer.class, "policy", "simulate", terminal.folder().policy(),
                 "--target", DemoPolicy.TARGET + "=" + place, "--read-rate", READ_PERCENT + "%");
         printOffers("These files", bill);
         printOffers("SCALED to " + SCALED_SIZE + " of such files",
                 new ScaledEstimate(policy, place, READ_PERCENT / 100.0).price(source, SCALED_SIZE));
         narration.line("\n");
-        narration.say("These are each provider's cheapest classes if " + READ_PERCENT + "% of the data is read each"
+        narration.printParagraph("These are each provider's cheapest classes if " + READ_PERCENT + "% of the data is read each"
                 + " month, without tax, audits, backups and protection. Prices: "
                 + String.join("; ", bill.comparison().stream().map(BillAnswer.Offer::prices).distinct().toList())
                 + ".");
@@ -81,15 +81,15 @@ record ArchiveTour(Terminal terminal, SingleNode node, SourceTree source, DemoPo
 
     private void printOffers(String subject, BillAnswer bill) {
         TextTable table = new TextTable("PROVIDER:REGION:CLASS", "UPLOAD", "FIRST YEAR", "READS");
-        bill.comparison().forEach(offer -> table.add(offer.place(), Money.of(offer.oneOff()).text(bill.currency()),
-                Money.of(offer.firstYear()).text(bill.currency()), offer.reads()));
+        bill.comparison().forEach(offer -> table.add(offer.place(), Money.of(offer.oneOff()).format(bill.currency()),
+                Money.of(offer.firstYear()).format(bill.currency()), offer.reads()));
         terminal.narration().line("\n%s: the policy moves %s.\n%s".formatted(subject,
                 new DataSize(bill.moved().bytes()), table));
     }
 
     private void finishRun(Volume due) throws Exception {
         terminal.showQuietly("policy", "run", DemoPolicy.NAME, "--wait");
-        Volume tiered = ArchiveCheck.tiered(appliance().s3());
+        Volume tiered = ArchiveCheck.countTiered(appliance().s3());
         if (!tiered.equals(due)) {
             throw new DemoException("the estimate said " + due + ", but " + tiered + " were tiered; see "
                     + terminal.folder().log());

@@ -24,9 +24,9 @@ final class Children implements AutoCloseable {
     }
 
     /** Creates a set of processes that end with this one. Its nodes get the given JVM options. */
-    static Children bound(List<String> javaOptions) {
+    static Children withShutdownHook(List<String> javaOptions) {
         Children children = new Children(javaOptions);
-        Runtime.getRuntime().addShutdownHook(new Thread(children::end, "end-children"));
+        Runtime.getRuntime().addShutdownHook(new Thread(children::onShutdown, "end-children"));
         return children;
     }
 
@@ -45,7 +45,7 @@ final class Children implements AutoCloseable {
     }
 
     /** Blocks until the user stops the demo, which counts as success, or until the child exits. */
-    void stayWith(ChildProcess child) throws InterruptedException {
+    void awaitExitOrSignal(ChildProcess child) throws InterruptedException {
         staying = true;
         child.process().waitFor();
         TimeUnit.MILLISECONDS.sleep(SIGNAL_MILLIS);
@@ -70,7 +70,7 @@ final class Children implements AutoCloseable {
     }
 
     /** Java would end with 130 or 143 after a signal, and the end of a demo that only stays up is no failure. */
-    private void end() {
+    private void onShutdown() {
         signalled = true;
         try {
             close();

@@ -68,13 +68,13 @@ abstract class ClusterTour implements Tour {
     }
 
     void join(String... how) throws Exception {
-        narration.command(commands.spillway(words(how)));
+        narration.command(commands.spillway(commandArguments(how)));
         String token = nodes.getFirst().administration()
                 .inviteNode(how.length > 1 ? Map.of("replaces", how[1]) : Map.of());
         ApplianceChild _ = start(List.of("--join", token));
     }
 
-    Object[] words(String... how) {
+    Object[] commandArguments(String... how) {
         List<Object> words = new ArrayList<>(List.of(how[0].matches("invite|replace|remove") ? "node" : "cluster"));
         words.addAll(List.of(how));
         words.addAll(List.of("--data", folder.node(1)));
@@ -82,7 +82,7 @@ abstract class ClusterTour implements Tour {
     }
 
     /** Waits until every object is on two nodes. */
-    RepairAnswer awaitCopies(Instant since) throws Exception {
+    RepairAnswer awaitReplicas(Instant since) throws Exception {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             ClusterAnswer cluster = nodes.getFirst().administration().cluster();
@@ -143,6 +143,6 @@ abstract class ClusterTour implements Tour {
             nodes.get(number - 1).printAddresses(narration, commands);
         }
         narration.line("\nAny node serves any request. Try this in another terminal:");
-        narration.command(commands.spillway(words("status")));
+        narration.command(commands.spillway(commandArguments("status")));
     }
 }

@@ -80,7 +80,7 @@ public final class Demo implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         // The user's own folder may be large enough to need the optimizing compiler for encryption.
-        try (Children children = Children.bound(from.isPresent() ? List.of() : SHORT_LIVED_JVM)) {
+        try (Children children = Children.withShutdownHook(from.isPresent() ? List.of() : SHORT_LIVED_JVM)) {
             checkOptions();
             try (Tour tour = prepareTour(children)) {
                 run(tour, children);
@@ -148,7 +148,7 @@ public final class Demo implements Callable<Integer> {
         }
         Terminal terminal = openFolder();
         SourceTree sample = SourceTree.copySample(checkout(), terminal.folder().sample());
-        narration.say("The files are a sample of this checkout's manual and libraries.");
+        narration.printParagraph("The files are a sample of this checkout's manual and libraries.");
         return new ArchiveTour(terminal, singleNode(terminal, children), sample, DemoPolicy.BY_TYPE);
     }
 
@@ -156,7 +156,7 @@ public final class Demo implements Callable<Integer> {
         if (source.bytes(_ -> true) == 0) {
             throw new DemoException(source.root() + " holds no data; name another folder with --from");
         }
-        narration.say("The files are those in %s, which the demo only reads.".formatted(source.root()));
+        narration.printParagraph("The files are those in %s, which the demo only reads.".formatted(source.root()));
         if (sites == 2) {
             return new DisasterTour(openFolder(), children, source);
         }
@@ -168,14 +168,14 @@ public final class Demo implements Callable<Integer> {
     private void run(Tour tour, Children children) throws Exception {
         String verified = tour.run();
         narration.line("\n");
-        narration.say("The tour took %s. %s".formatted(narration.soFar(), verified));
+        narration.printParagraph("The tour took %s. %s".formatted(narration.elapsed(), verified));
         if (exit) {
             tour.printRestartSteps();
             return;
         }
         tour.printNextSteps();
         narration.line("\nThe demo stays up until Ctrl-C.");
-        children.stayWith(tour.appliance().process());
+        children.awaitExitOrSignal(tour.appliance().process());
         throw new DemoException("a node has stopped unexpectedly; see the logs in " + data);
     }
 
@@ -189,14 +189,14 @@ public final class Demo implements Callable<Integer> {
         if (files.files().isEmpty()) {
             throw new DemoException("there is no file to upload under " + source + "; name another folder with --from");
         }
-        narration.say("The demo reads %,d files from %s. Skipped: %s.".formatted(files.files().size(), source,
-                files.leftOutText(limits)));
+        narration.printParagraph("The demo reads %,d files from %s. Skipped: %s.".formatted(files.files().size(), source,
+                files.describeSkipped(limits)));
         return files;
     }
 
     private Terminal openFolder() throws DemoException {
-        DemoFolder folder = DemoFolder.take(data.toAbsolutePath().normalize());
-        narration.say("The demo keeps its data and logs in %s.".formatted(commands.shorten(folder.path())));
+        DemoFolder folder = DemoFolder.prepare(data.toAbsolutePath().normalize());
+        narration.printParagraph("The demo keeps its data and logs in %s.".formatted(commands.shorten(folder.path())));
         return new Terminal(narration, commands, folder);
     }
 

@@ -42,7 +42,7 @@ final class DemoCloud {
     private static final String BUCKET = "spillway-demo";
     private static final String KEY_ID = "demo";
     private static final String KEY = "demodemo";
-    private static final int PAGE = 1000;
+    private static final int PAGE_SIZE = 1000;
 
     private final String type;
     /** The options of {@code target add}, in order. */
@@ -122,11 +122,11 @@ final class DemoCloud {
             throw new DemoException("the file " + file + " could not be written: " + e, e);
         }
         return new DemoCloud(type, List.of(Map.entry("bucket", BUCKET), Map.entry("endpoint", endpoint),
-                Map.entry("credentials", file)), credentials, () -> listed(store));
+                Map.entry("credentials", file)), credentials, () -> sumListedBytes(store));
     }
 
     /** Returns the provider, region and class whose prices the estimate uses. */
-    String place() {
+    String pricingLocation() {
         return switch (type) {
             case "b2" -> "b2:us-west:standard";
             case "azure" -> "azure:eastus:Cold";
@@ -167,10 +167,10 @@ final class DemoCloud {
         }
     }
 
-    private static long listed(Supplier<CloudStore> opened) throws DemoException {
+    private static long sumListedBytes(Supplier<CloudStore> opened) throws DemoException {
         long bytes = 0;
         try (CloudStore store = opened.get()) {
-            for (Listing.Item item : store.listAll("", PAGE)) {
+            for (Listing.Item item : store.listAll("", PAGE_SIZE)) {
                 bytes += item instanceof Listing.Stored stored ? stored.length() : 0;
             }
             return bytes;
@@ -184,7 +184,7 @@ final class DemoCloud {
         private static final Path SCRIPTS = Path.of("localstack-tests", "servers");
         /** The first start installs it: about a minute, more on a slow line. */
         private static final Duration TIMEOUT = Duration.ofMinutes(6);
-        private static final int ASK_MILLIS = 5_000;
+        private static final int HEALTH_TIMEOUT_MILLIS = 5_000;
         private static final long POLL_MILLIS = 200;
 
         /**
@@ -210,7 +210,7 @@ final class DemoCloud {
                         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()));
                 URI endpoint = URI.create("http://127.0.0.1:" + port);
                 long end = System.nanoTime() + TIMEOUT.toNanos();
-                while (!(health.isEmpty() ? announced(log, endpoint).isPresent() : answers(endpoint, health))) {
+                while (!(health.isEmpty() ? findAddressLine(log, endpoint).isPresent() : isHealthy(endpoint, health))) {
                     if (!server.process().isAlive()) {
                         throw new DemoException(name + " did not start: " + ApplianceChild.lastLine(log));
                     }
@@ -220,13 +220,13 @@ final class DemoCloud {
                     }
                     TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
                 }
-                return new Server(endpoint, announced(log, endpoint).orElse(""));
+                return new Server(endpoint, findAddressLine(log, endpoint).orElse(""));
             } catch (IOException e) {
                 throw new DemoException(name + " could not be started: " + e, e);
             }
         }
 
-        private static Optional<String> announced(Path log, URI endpoint) throws IOException {
+        private static Optional<String> findAddressLine(Path log, URI endpoint) throws IOException {
             return Files.readAllLines(log).stream().filter(line -> line.contains(endpoint.toString())).findFirst();
         }
 
@@ -236,11 +236,11 @@ final class DemoCloud {
             }
         }
 
-        private static boolean answers(URI endpoint, String route) {
+        private static boolean isHealthy(URI endpoint, String route) {
             try {
                 HttpURLConnection connection = (HttpURLConnection) endpoint.resolve(route).toURL().openConnection();
-                connection.setConnectTimeout(ASK_MILLIS);
-                connection.setReadTimeout(ASK_MILLIS);
+                connection.setConnectTimeout(HEALTH_TIMEOUT_MILLIS);
+                connection.setReadTimeout(HEALTH_TIMEOUT_MILLIS);
                 return connection.getResponseCode() == 200;
             } catch (IOException _) {
                 return false;

@@ -30,7 +30,7 @@ record DemoFolder(Path path) {
      *
      * @throws DemoException if it is not a demo's, or an appliance still runs on it
      */
-    static DemoFolder take(Path path) throws DemoException {
+    static DemoFolder prepare(Path path) throws DemoException {
         DemoFolder folder = new DemoFolder(path);
         try {
             folder.refuseForeign();
@@ -38,7 +38,7 @@ record DemoFolder(Path path) {
             Files.createDirectories(path);
             Files.writeString(path.resolve(MARKER),
                     "Made by spillway demo; the next demo here removes what this one made.\n");
-            for (Path made : folder.made()) {
+            for (Path made : folder.generatedPaths()) {
                 FileTrees.delete(made);
             }
             return folder;
@@ -48,7 +48,7 @@ record DemoFolder(Path path) {
         }
     }
 
-    static boolean isOne(Path path) {
+    static boolean isDemoFolder(Path path) {
         return Files.exists(path.resolve(MARKER));
     }
 
@@ -116,7 +116,7 @@ record DemoFolder(Path path) {
         return path.resolve("cloud-credentials");
     }
 
-    private List<Path> made() {
+    private List<Path> generatedPaths() {
         List<Path> made = new ArrayList<>(List.of(appliance(), cloud(), sample(), exported(), policy(), recoveryKey(),
                 log(), cloudLog("localstack"), cloudLog("b2_simulator"), cloudLog("azurite"),
                 cloudCredentials(), site(FIRST_SITE), siteLog(FIRST_SITE), site(SECOND_SITE), siteLog(SECOND_SITE)));
@@ -127,7 +127,7 @@ record DemoFolder(Path path) {
     }
 
     private void refuseForeign() throws DemoException, IOException {
-        if (isOne(path) || !Files.exists(path)) {
+        if (isDemoFolder(path) || !Files.exists(path)) {
             return;
         }
         if (!Files.isDirectory(path)) {

@@ -46,12 +46,12 @@ final class DisasterTour implements Tour {
         narration.step("Give paris a target and a policy, and pair the sites", () -> setUp(lyon));
         long objects = narration.step("Import the folder at paris", () -> {
             long copied = ArchiveTour.importFolder(at(PARIS), source);
-            TwoSites.awaitEverything(paris, Instant.now(), 0);
+            TwoSites.awaitReplication(paris, Instant.now(), 0);
             return copied;
         });
         Set<String> tiered = narration.step("Tier the files", () -> tier(PARIS, paris));
         narration.step("Lose paris, and promote lyon", () -> {
-            TwoSites.awaitEverything(paris, Instant.now(), 0);
+            TwoSites.awaitReplication(paris, Instant.now(), 0);
             paris.kill(narration);
             at(LYON).show("site", "promote", "--lost", "--yes");
         });
@@ -98,7 +98,7 @@ final class DisasterTour implements Tour {
 
     private ApplianceChild restore(ApplianceChild lyon) throws Exception {
         lyon.kill(narration);
-        narration.say("The restore uses only the target and lyon's master key.");
+        narration.printParagraph("The restore uses only the target and lyon's master key.");
         Terminal terminal = new Terminal(narration, commands, folder);
         terminal.printDataVariable();
         terminal.show(withTarget("backup", "restore", "--yes", "--master-key",

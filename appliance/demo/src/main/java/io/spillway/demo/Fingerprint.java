@@ -12,19 +12,19 @@ import io.spillway.cluster.api.digest.Digests;
  * The SHA-256 digests of an object, in hex.
  *
  * @param whole the digest of all bytes
- * @param middle the digest of its {@link Middle}, or of no bytes for an empty object
+ * @param middle the digest of its {@link MiddleRange}, or of no bytes for an empty object
  */
 record Fingerprint(String whole, String middle) {
     private static final int BUFFER = 64 << 10;
 
     /** Reads a stream to its end. */
     static Fingerprint of(InputStream bytes, long size) throws IOException {
-        Making making = new Making(size);
+        Builder making = new Builder(size);
         byte[] buffer = new byte[BUFFER];
         for (int read = bytes.read(buffer); read >= 0; read = bytes.read(buffer)) {
             making.update(buffer, 0, read);
         }
-        return making.done();
+        return making.build();
     }
 
     /** SHA-256 of a stream, as hex. */
@@ -33,15 +33,15 @@ record Fingerprint(String whole, String middle) {
     }
 
     /** Computes a fingerprint incrementally. */
-    static final class Making {
+    static final class Builder {
         private final MessageDigest whole = Digests.sha256();
         private final MessageDigest middle = Digests.sha256();
-        private final Optional<Middle> range;
+        private final Optional<MiddleRange> range;
         private long position;
 
         /** @param size the expected object size, which locates the middle range */
-        Making(long size) {
-            range = Middle.of(size);
+        Builder(long size) {
+            range = MiddleRange.of(size);
         }
 
         void update(byte[] bytes, int offset, int length) {
@@ -54,20 +54,20 @@ record Fingerprint(String whole, String middle) {
             position += length;
         }
 
-        Fingerprint done() {
+        Fingerprint build() {
             return new Fingerprint(HexFormat.of().formatHex(whole.digest()),
                     HexFormat.of().formatHex(middle.digest()));
         }
     }
 
     /** The range of an object across its middle that is read on its own: half of it, and no more than a mebibyte. */
-    record Middle(long first, long length) {
-        private static final long LONGEST = 1 << 20;
+    record MiddleRange(long first, long length) {
+        private static final long MAX_LENGTH = 1 << 20;
 
         /** Returns the middle range, or empty for an empty object. */
-        static Optional<Middle> of(long size) {
-            long length = Math.clamp(size / 2, Math.min(size, 1), LONGEST);
-            return length == 0 ? Optional.empty() : Optional.of(new Middle((size - length) / 2, length));
+        static Optional<MiddleRange> of(long size) {
+            long length = Math.clamp(size / 2, Math.min(size, 1), MAX_LENGTH);
+            return length == 0 ? Optional.empty() : Optional.of(new MiddleRange((size - length) / 2, length));
         }
 
         long last() {

@@ -19,12 +19,12 @@ record KilledRun(Terminal terminal, SingleNode node) {
     /** @param due what the run will move */
     void perform(Volume due) throws Exception {
         Narration narration = terminal.narration();
-        narration.say("A rate limit keeps the run going long enough to kill it.");
+        narration.printParagraph("A rate limit keeps the run going long enough to kill it.");
         // The limit on requests also holds back a run that has only a few bytes to move.
         limit("512KiB/s", "1");
         RunAnswer run = terminal.showAndRead(RunAnswer.class, "policy", "run", DemoPolicy.NAME);
         long moved = awaitProgress(run, Math.clamp(due.bytes() / 2, 1, BYTES_BEFORE_KILL));
-        narration.say("The run has transferred %s of %s.".formatted(new DataSize(moved), new DataSize(due.bytes())));
+        narration.printParagraph("The run has transferred %s of %s.".formatted(new DataSize(moved), new DataSize(due.bytes())));
         node.appliance().kill(narration);
         node.start();
         // The limit has survived the restart, so the journal is still close to its state at the kill.
@@ -32,7 +32,7 @@ record KilledRun(Terminal terminal, SingleNode node) {
         if (moves.released() >= due.objects()) {
             throw new DemoException("the run had finished before the kill, so the demo has not tested a crash");
         }
-        narration.say("The kill interrupted the run: the journal shows %,d of %,d moves unfinished."
+        narration.printParagraph("The kill interrupted the run: the journal shows %,d of %,d moves unfinished."
                 .formatted(due.objects() - moves.released(), due.objects()));
         limit("none", "none");
     }
@@ -56,6 +56,6 @@ record KilledRun(Terminal terminal, SingleNode node) {
     }
 
     private MoveCount countMoves(RunAnswer run) throws UnreachableException, RefusedException {
-        return MoveCount.of(node.appliance().administration().look(run));
+        return MoveCount.of(node.appliance().administration().refreshRun(run));
     }
 }

@@ -49,7 +49,7 @@ final class Narration {
         return err;
     }
 
-    String soFar() {
+    String elapsed() {
         return since(beginning);
     }
 
@@ -63,7 +63,7 @@ final class Narration {
     }
 
     /** Prints sentences, wrapped to fit a terminal. */
-    void say(String sentences) {
+    void printParagraph(String sentences) {
         out.print(Paragraph.of(INDENT, sentences));
         out.flush();
     }
@@ -89,13 +89,13 @@ final class Narration {
             this.total = total;
         }
 
-        synchronized void to(long count) {
+        synchronized void set(long count) {
             done = count;
-            progress.say("%s%s: %,d of %,d".formatted(INDENT, what, done, total));
+            progress.update("%s%s: %,d of %,d".formatted(INDENT, what, done, total));
         }
 
         synchronized void step() {
-            to(done + 1);
+            set(done + 1);
         }
 
         @Override

@@ -56,7 +56,7 @@ record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) imple
 
     private List<StoredObject> protect() throws Exception {
         List<StoredObject> files = appliance().s3().putAll(BUCKET, source.files(), terminal.narration());
-        terminal.narration().say("Uploaded %s to s3://%s.".formatted(Plural.count(files.size(), "file"), BUCKET));
+        terminal.narration().printParagraph("Uploaded %s to s3://%s.".formatted(Plural.count(files.size(), "file"), BUCKET));
         node.addEncryptedTarget();
         terminal.writePolicy(POLICY);
         terminal.show("policy", "apply", terminal.folder().policy(), "--yes");
@@ -68,7 +68,7 @@ record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) imple
     private Instant attack(S3Connection s3, List<StoredObject> files) throws Exception {
         Instant intact = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         Thread.sleep(PAUSE);
-        Crowd.each(IntStream.range(0, files.size()).boxed().toList(), number -> {
+        ParallelTasks.forEach(IntStream.range(0, files.size()).boxed().toList(), number -> {
             if (number % 3 == 0) {
                 s3.delete(files.get(number).name());
             } else {
@@ -76,13 +76,13 @@ record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) imple
             }
         });
         s3.put(new ObjectName(BUCKET, "PAY-TO-GET-YOUR-FILES-BACK"), JournalLoad.noise(0));
-        terminal.narration().say("A client deleted a third of the files, overwrote the rest, and left a ransom note.");
+        terminal.narration().printParagraph("A client deleted a third of the files, overwrote the rest, and left a ransom note.");
         terminal.show("bucket", "history", "activity", BUCKET);
         return intact;
     }
 
     private void compare(S3Connection s3, List<StoredObject> files) throws DemoException, InterruptedException {
-        Crowd.each(files, file -> {
+        ParallelTasks.forEach(files, file -> {
             try {
                 if (!s3.readWhole(file.name(), file.size()).equals(file.fingerprint())) {
                     throw new DemoException(file.name() + " differs from the upload");
@@ -98,7 +98,7 @@ record ProtectTour(Terminal terminal, SingleNode node, SourceFiles source) imple
     private Instant destroy(JournalLoad load) throws Exception {
         try (load) {
             Instant busy = load.start(appliance().s3());
-            terminal.narration().say("The client keeps writing until a recovery point covers some of its writes.");
+            terminal.narration().printParagraph("The client keeps writing until a recovery point covers some of its writes.");
             node.awaitProtection(BUCKET, "a recovery point after " + busy,
                     bucket -> bucket.recoveryPoint() != null && bucket.recoveryPoint().isAfter(busy));
             terminal.show("bucket", "protection", BUCKET);

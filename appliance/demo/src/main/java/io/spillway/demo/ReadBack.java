@@ -12,10 +12,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-import io.spillway.demo.Fingerprint.Middle;
+import io.spillway.demo.Fingerprint.MiddleRange;
 import io.spillway.demo.ObjectReader.MissingObjectException;
 import io.spillway.demo.ObjectReader.ObjectName;
-import io.spillway.demo.ObjectReader.Seen;
+import io.spillway.demo.ObjectReader.ObjectSummary;
 import io.spillway.demo.ObjectReader.StoredObject;
 
 /** Reads objects back and compares them with what was put. */
@@ -30,32 +30,32 @@ final class ReadBack {
     List<Difference> differences(Collection<StoredObject> objects, Consumer<StoredObject> compared)
             throws DemoException, InterruptedException {
         List<Difference> found = Collections.synchronizedList(new ArrayList<>());
-        Map<ObjectName, Seen> listed = listed(objects);
-        Crowd.each(objects, object -> {
+        Map<ObjectName, ObjectSummary> listed = listed(objects);
+        ParallelTasks.forEach(objects, object -> {
             compare(object, Optional.ofNullable(listed.get(object.name()))).ifPresent(found::add);
             compared.accept(object);
         });
-        Set<ObjectName> strangers = new HashSet<>(listed.keySet());
-        objects.forEach(object -> strangers.remove(object.name()));
-        strangers.forEach(name -> found.add(new Difference(name, Difference.Kind.CHANGED,
+        Set<ObjectName> unexpected = new HashSet<>(listed.keySet());
+        objects.forEach(object -> unexpected.remove(object.name()));
+        unexpected.forEach(name -> found.add(new Difference(name, Difference.Kind.CHANGED,
                 "it is listed, but was never uploaded")));
         return List.copyOf(found);
     }
 
-    private Map<ObjectName, Seen> listed(Collection<StoredObject> objects) throws DemoException {
-        Map<ObjectName, Seen> listed = new HashMap<>();
+    private Map<ObjectName, ObjectSummary> listed(Collection<StoredObject> objects) throws DemoException {
+        Map<ObjectName, ObjectSummary> listed = new HashMap<>();
         for (String bucket : objects.stream().map(object -> object.name().bucket()).collect(Collectors.toSet())) {
             listed.putAll(reader.list(bucket));
         }
         return listed;
     }
 
-    private Optional<Difference> compare(StoredObject object, Optional<Seen> listed) {
+    private Optional<Difference> compare(StoredObject object, Optional<ObjectSummary> listed) {
         if (listed.isEmpty()) {
             return lost(object, "it is not listed");
         }
         try {
-            Seen head = reader.head(object.name());
+            ObjectSummary head = reader.head(object.name());
             if (!agrees(object, listed.get()) || !agrees(object, head)) {
                 return changed(object, "size and ETag were %d and %s, but the listing has %s and HEAD %s".formatted(
                         object.size(), object.etag(), listed.get(), head));
@@ -63,7 +63,7 @@ final class ReadBack {
             if (!reader.readWhole(object.name(), object.size()).equals(object.fingerprint())) {
                 return changed(object, "GET returned different bytes");
             }
-            Optional<Middle> middle = Middle.of(object.size());
+            Optional<MiddleRange> middle = MiddleRange.of(object.size());
             if (middle.isPresent()
                     && !reader.readRange(object.name(), middle.get()).equals(object.fingerprint().middle())) {
                 return changed(object, "bytes %d to %d differ from the upload".formatted(middle.get().first(),
@@ -75,7 +75,7 @@ final class ReadBack {
         }
     }
 
-    private static boolean agrees(StoredObject object, Seen seen) {
+    private static boolean agrees(StoredObject object, ObjectSummary seen) {
         return seen.size() == object.size() && seen.etag().equals(object.etag());
     }
 

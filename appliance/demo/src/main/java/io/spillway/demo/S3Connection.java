@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.CredentialsFile;
-import io.spillway.demo.Fingerprint.Middle;
+import io.spillway.demo.Fingerprint.MiddleRange;
 import io.spillway.demo.ObjectReader.ObjectName;
 import io.spillway.demo.ObjectReader.StoredObject;
 import io.spillway.demo.SourceFiles.SourceFile;
@@ -71,7 +71,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
         List<StoredObject> stored = Collections.synchronizedList(new ArrayList<>());
         createBucket(bucket);
         try (Narration.Count count = narration.count("Uploading files", files.size())) {
-            Crowd.each(files, file -> {
+            ParallelTasks.forEach(files, file -> {
                 stored.add(put(bucket, file));
                 count.step();
             });
@@ -82,10 +82,10 @@ final class S3Connection implements ObjectReader, AutoCloseable {
     /** Puts a file, and fingerprints the bytes as they are sent. */
     StoredObject put(String bucket, SourceFile file) throws DemoException {
         ObjectName name = new ObjectName(bucket, file.key());
-        AtomicReference<Sent> sent = new AtomicReference<>();
+        AtomicReference<FingerprintingStream> sent = new AtomicReference<>();
         // The SDK reopens the stream on a retry, so the last stream is the one that was stored.
         RequestBody body = RequestBody.fromContentProvider(() -> {
-            Sent stream = Sent.of(file);
+            FingerprintingStream stream = FingerprintingStream.of(file);
             sent.set(stream);
             return stream;
         }, file.size(), TYPE);
@@ -114,12 +114,12 @@ final class S3Connection implements ObjectReader, AutoCloseable {
     }
 
     @Override
-    public Map<ObjectName, Seen> list(String bucket) throws DemoException {
-        Map<ObjectName, Seen> found = new HashMap<>();
+    public Map<ObjectName, ObjectSummary> list(String bucket) throws DemoException {
+        Map<ObjectName, ObjectSummary> found = new HashMap<>();
         try {
             for (S3Object object : client.listObjectsV2Paginator(request -> request.bucket(bucket)).contents()) {
                 found.put(new ObjectName(bucket, object.key()),
-                        new Seen(object.size(), object.eTag(), object.storageClassAsString()));
+                        new ObjectSummary(object.size(), object.eTag(), object.storageClassAsString()));
             }
             return found;
         } catch (SdkException e) {
@@ -128,14 +128,14 @@ final class S3Connection implements ObjectReader, AutoCloseable {
     }
 
     /** Hands the objects of a bucket to a task, one page at a time. */
-    void eachPage(String bucket, Crowd.Task<Map<ObjectName, Seen>> task) throws DemoException {
+    void eachPage(String bucket, ParallelTasks.Task<Map<ObjectName, ObjectSummary>> task) throws DemoException {
         try {
             for (var page : client
                     .listObjectsV2Paginator(request -> request.bucket(bucket).encodingType(EncodingType.URL))) {
-                Map<ObjectName, Seen> found = new LinkedHashMap<>();
+                Map<ObjectName, ObjectSummary> found = new LinkedHashMap<>();
                 page.contents().forEach(object -> found.put(new ObjectName(bucket, object.key()),
-                        new Seen(object.size(), object.eTag(), object.storageClassAsString())));
-                task.with(found);
+                        new ObjectSummary(object.size(), object.eTag(), object.storageClassAsString())));
+                task.accept(found);
             }
         } catch (SdkException e) {
             throw failed("the listing of " + bucket, e);
@@ -143,11 +143,11 @@ final class S3Connection implements ObjectReader, AutoCloseable {
     }
 
     @Override
-    public Seen head(ObjectName name) throws DemoException, MissingObjectException {
+    public ObjectSummary head(ObjectName name) throws DemoException, MissingObjectException {
         try {
             HeadObjectResponse head = client.headObject(request -> request.bucket(name.bucket()).key(name.key()));
             String storageClass = head.storageClassAsString();
-            return new Seen(head.contentLength(), head.eTag(), storageClass == null ? STANDARD : storageClass);
+            return new ObjectSummary(head.contentLength(), head.eTag(), storageClass == null ? STANDARD : storageClass);
         } catch (NoSuchKeyException e) {
             throw new MissingObjectException("HEAD returned 404", e);
         } catch (SdkException e) {
@@ -167,7 +167,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
     }
 
     @Override
-    public String readRange(ObjectName name, Middle range) throws DemoException, MissingObjectException {
+    public String readRange(ObjectName name, MiddleRange range) throws DemoException, MissingObjectException {
         try (InputStream body = client.getObject(request -> request.bucket(name.bucket()).key(name.key())
                 .range("bytes=" + range.first() + "-" + range.last()))) {
             return Fingerprint.digest(body);
@@ -187,24 +187,24 @@ final class S3Connection implements ObjectReader, AutoCloseable {
         return new DemoException(what + ": " + why.getMessage(), why);
     }
 
-    private static final class Sent extends FilterInputStream {
-        private final Fingerprint.Making making;
+    private static final class FingerprintingStream extends FilterInputStream {
+        private final Fingerprint.Builder builder;
 
-        private Sent(InputStream bytes, long size) {
+        private FingerprintingStream(InputStream bytes, long size) {
             super(bytes);
-            making = new Fingerprint.Making(size);
+            builder = new Fingerprint.Builder(size);
         }
 
-        static Sent of(SourceFile file) {
+        static FingerprintingStream of(SourceFile file) {
             try {
-                return new Sent(Files.newInputStream(file.path()), file.size());
+                return new FingerprintingStream(Files.newInputStream(file.path()), file.size());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
 
         Fingerprint fingerprint() {
-            return making.done();
+            return builder.build();
         }
 
         @Override
@@ -218,7 +218,7 @@ final class S3Connection implements ObjectReader, AutoCloseable {
         public int read(byte[] buffer, int offset, int length) throws IOException {
             int read = super.read(buffer, offset, length);
             if (read > 0) {
-                making.update(buffer, offset, read);
+                builder.update(buffer, offset, read);
             }
             return read;
         }

@@ -65,7 +65,7 @@ final class SingleNode implements AutoCloseable {
         Path file = Files.createFile(folder.recoveryKey(),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.writeString(file, target.recoveryKey() + "\n");
-        narration.say("The target is %s, with encryption on. The demo saved the recovery key in %s."
+        narration.printParagraph("The target is %s, with encryption on. The demo saved the recovery key in %s."
                 .formatted(target.where(), terminal.commands().shorten(file)));
     }
 

@@ -50,7 +50,7 @@ final class SixNodes extends ClusterTour {
         try {
             narration.step("Add three nodes while a client writes", this::grow);
             narration.step("Rebalance bucket metadata across the new Raft groups", this::rebalance);
-            narration.step("Lose node 3 permanently", this::lose);
+            narration.step("Lose node 3 permanently", this::loseNode);
         } finally {
             stopped = true;
         }
@@ -79,19 +79,19 @@ final class SixNodes extends ClusterTour {
     }
 
     private void rebalance() throws Exception {
-        narration.command(commands.spillway(words("rebalance", "--wait")));
+        narration.command(commands.spillway(commandArguments("rebalance", "--wait")));
         nodes.getFirst().administration().rebalance();
         showGroups(NODES + 1);
     }
 
-    private void lose() throws Exception {
-        RepairAnswer _ = awaitCopies(Instant.now());
+    private void loseNode() throws Exception {
+        RepairAnswer _ = awaitReplicas(Instant.now());
         String lost = nodeAt(addresses.get(2));
         nodes.get(2).kill(narration);
-        narration.command(commands.spillway(words("remove", lost)));
+        narration.command(commands.spillway(commandArguments("remove", lost)));
         nodes.getFirst().administration().removeNode(lost);
         showGroups(NODES + 1);
-        narration.line("%,d chunks were rebuilt.".formatted(awaitCopies(Instant.now()).made()));
+        narration.line("%,d chunks were rebuilt.".formatted(awaitReplicas(Instant.now()).made()));
     }
 
     /** Prints the Raft groups once this many are healthy and no move is pending. */

@@ -73,7 +73,7 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
     }
 
     /** Describes the skipped files in a phrase. */
-    String leftOutText(Limits limits) {
+    String describeSkipped(Limits limits) {
         String reasons = leftOut.entrySet().stream().sorted(Map.Entry.comparingByKey())
                 .map(entry -> entry.getValue() + " " + entry.getKey().text).collect(Collectors.joining(", "));
         String rest = full ? "the remaining files (the limit is " + limits + ")" : "";
@@ -82,7 +82,7 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
     }
 
     /** Returns up to so many files and bytes, smallest first. Files repeat under other keys if there are too few. */
-    List<SourceFile> batch(int objects, long most) {
+    List<SourceFile> batch(int objects, long maxBytes) {
         List<SourceFile> sorted = files.stream().sorted(Comparator.comparingLong(SourceFile::size)).toList();
         List<SourceFile> batch = new ArrayList<>();
         long sum = 0;
@@ -90,7 +90,7 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
             SourceFile file = sorted.get(i % sorted.size());
             sum += file.size();
             // Take at least two files, so that the batch can be interrupted midway.
-            if (sum > most && i >= 2) {
+            if (sum > maxBytes && i >= 2) {
                 break;
             }
             batch.add(i < sorted.size() ? file : file.under("copy-" + i / sorted.size() + "/"));
@@ -100,7 +100,7 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
 
     private static final class Walk {
         /** This is S3's limit. */
-        private static final int LONGEST_KEY = 1024;
+        private static final int MAX_KEY_BYTES = 1024;
 
         private final Limits limits;
         private final List<SourceFile> files = new ArrayList<>();
@@ -117,7 +117,7 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
             try (Stream<Path> listed = Files.list(folder)) {
                 entries = listed.sorted().toList();
             } catch (IOException _) {
-                leaveOut(Reason.UNREADABLE);
+                skip(Reason.UNREADABLE);
                 return;
             }
             for (Path entry : entries) {
@@ -131,17 +131,17 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
         private void entry(Path entry, String key) {
             String name = entry.getFileName().toString();
             if (name.startsWith(".")) {
-                leaveOut(Reason.HIDDEN);
+                skip(Reason.HIDDEN);
             } else if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
                 if (name.equals(BUILD_FOLDER)) {
-                    leaveOut(Reason.BUILT);
-                } else if (DemoFolder.isOne(entry) || DataDirectory.isComplete(entry)) {
-                    leaveOut(Reason.DATA);
+                    skip(Reason.BUILT);
+                } else if (DemoFolder.isDemoFolder(entry) || DataDirectory.isComplete(entry)) {
+                    skip(Reason.DATA);
                 } else {
                     folder(entry, key + "/");
                 }
             } else if (!Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)) {
-                leaveOut(Reason.LINK);
+                skip(Reason.LINK);
             } else {
                 file(entry, key);
             }
@@ -152,15 +152,15 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
             try {
                 size = Files.size(file);
             } catch (IOException _) {
-                leaveOut(Reason.UNREADABLE);
+                skip(Reason.UNREADABLE);
                 return;
             }
             if (!Files.isReadable(file)) {
-                leaveOut(Reason.UNREADABLE);
+                skip(Reason.UNREADABLE);
             } else if (size > limits.largest()) {
-                leaveOut(Reason.LARGE);
-            } else if (key.getBytes(StandardCharsets.UTF_8).length > LONGEST_KEY) {
-                leaveOut(Reason.LONG);
+                skip(Reason.LARGE);
+            } else if (key.getBytes(StandardCharsets.UTF_8).length > MAX_KEY_BYTES) {
+                skip(Reason.LONG);
             } else if (files.size() == limits.files() || bytes + size > limits.bytes()) {
                 full = true;
             } else {
@@ -169,7 +169,7 @@ record SourceFiles(List<SourceFile> files, Map<Reason, Integer> leftOut, boolean
             }
         }
 
-        private void leaveOut(Reason reason) {
+        private void skip(Reason reason) {
             leftOut.merge(reason, 1, Integer::sum);
         }
     }

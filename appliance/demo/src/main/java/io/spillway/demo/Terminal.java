@@ -15,7 +15,7 @@ import io.spillway.appliance.command.SpillwayCommand;
 /** Runs commands against one of the demo's nodes. They run in this process, which saves a JVM start for each. */
 record Terminal(Narration narration, CommandText commands, DemoFolder folder, Path data) {
     /** The exit code of a command that has listed what it could not do. */
-    private static final int PARTLY = 4;
+    private static final int EXIT_PARTIAL_SUCCESS = 4;
 
     Terminal(Narration narration, CommandText commands, DemoFolder folder) {
         this(narration, commands, folder, folder.appliance());
@@ -80,7 +80,7 @@ record Terminal(Narration narration, CommandText commands, DemoFolder folder, Pa
         int code = SpillwayCommand.run(new PrintWriter(out), narration.err(),
                 Stream.of(withData(words)).map(Object::toString).toArray(String[]::new));
         out.flush();
-        if (code != 0 && code != PARTLY) {
+        if (code != 0 && code != EXIT_PARTIAL_SUCCESS) {
             throw new DemoException("the command " + words[0] + " " + words[1] + " failed with exit code " + code);
         }
     }

@@ -46,26 +46,26 @@ final class ThreeNodes extends ClusterTour {
         narration.step("Join two more nodes", () -> {
             join("invite");
             join("invite");
-            RepairAnswer repair = awaitCopies(Instant.now());
+            RepairAnswer repair = awaitReplicas(Instant.now());
             narration.line("The cluster made %,d copies, so every object is now on two nodes.".formatted(
                     repair.made()));
             return repair;
         });
         narration.step("Kill the leader, node 1, during uploads and tiering",
-                () -> lose(files.batch(OBJECTS, BYTES)));
+                () -> killLeaderUnderLoad(files.batch(OBJECTS, BYTES)));
         narration.step("Restart node 1, then lose node 3 with its disk and replace it", this::replace);
         narration.step("Read every file on every node", () -> compare("three"));
         return "Every acknowledged write survived a leader failover and the loss of a node.";
     }
 
-    private boolean lose(List<SourceFile> batch) throws Exception {
-        RunAnswer moves = move();
+    private boolean killLeaderUnderLoad(List<SourceFile> batch) throws Exception {
+        RunAnswer moves = startTiering();
         ApplianceChild survivor = nodes.get(1);
         CountDownLatch enough = new CountDownLatch(Math.min(BEFORE_THE_KILL, batch.size() / 2));
         AtomicLong longest = new AtomicLong();
         CompletableFuture<Boolean> load = CompletableFuture.supplyAsync(() -> {
             try {
-                Crowd.each(batch, file -> {
+                ParallelTasks.forEach(batch, file -> {
                     long begun = System.nanoTime();
                     acknowledged.add(survivor.s3().put(BUCKET, file.under("later/")));
                     longest.accumulateAndGet(System.nanoTime() - begun, Math::max);
@@ -91,18 +91,18 @@ final class ThreeNodes extends ClusterTour {
     }
 
     /** Begins to move what is larger than 4 KiB, as if a month had passed. */
-    private RunAnswer move() throws Exception {
+    private RunAnswer startTiering() throws Exception {
         Administration leader = nodes.getFirst().administration();
         TargetAnswer _ = leader.addTarget(DemoPolicy.TARGET, DemoCloud.inFolder(folder));
         leader.apply(leader.plan(POLICY.text()));
-        return leader.begin(DemoPolicy.NAME, Instant.now().plus(A_MONTH));
+        return leader.startRun(DemoPolicy.NAME, Instant.now().plus(A_MONTH));
     }
 
     /** Waits for the run to finish, and returns the number of moved objects. */
     private static long awaitMoves(ApplianceChild survivor, RunAnswer begun) throws Exception {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
-            RunAnswer run = survivor.administration().look(begun);
+            RunAnswer run = survivor.administration().refreshRun(begun);
             MoveCount moves = MoveCount.of(run);
             if (!run.isOpen() && moves.open() == 0 && moves.moved() > 0) {
                 return moves.moved();
@@ -116,12 +116,12 @@ final class ThreeNodes extends ClusterTour {
 
     private RepairAnswer replace() throws Exception {
         narration.command(commands.spillway("serve", "--data", folder.node(1)));
-        nodes.set(0, nodes.getFirst().startAgain(children));
+        nodes.set(0, nodes.getFirst().restart(children));
         String lost = nodeAt(addresses.get(2));
         nodes.get(2).kill(narration);
         Instant begun = Instant.now();
         join("replace", lost);
-        RepairAnswer repair = awaitCopies(Instant.now());
+        RepairAnswer repair = awaitReplicas(Instant.now());
         narration.line("Node 4 replaced node 3, and %,d copies were rebuilt in %.1f s.".formatted(repair.made(),
                 Duration.between(begun, Instant.now()).toMillis() / 1e3));
         return repair;

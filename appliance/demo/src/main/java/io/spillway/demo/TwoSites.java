@@ -42,11 +42,11 @@ final class TwoSites implements Tour {
     /** The load is large enough to be still running at the kill. */
     private static final int OBJECTS = 2_000;
     private static final long BYTES = 64L << 20;
-    private static final int ACKNOWLEDGED = OBJECTS / 8;
+    private static final int UPLOADS_BEFORE_KILL = OBJECTS / 8;
     private static final long POLL_MILLIS = 50;
     /** What takes seconds may take minutes on a machine that does much else. */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    private static final int SHOWN = 5;
+    private static final int MAX_REPORTED_DIFFERENCES = 5;
 
     private final Narration narration;
     private final CommandText commands;
@@ -93,11 +93,11 @@ final class TwoSites implements Tour {
         narration.step("Replicate paris to lyon", this::pair);
         narration.step("Upload files to paris, and wait until lyon has them", () -> fill(files.files()));
         Instant killed = narration.step("Kill paris during further uploads",
-                () -> lose(files.batch(OBJECTS, BYTES)));
+                () -> killPrimaryUnderLoad(files.batch(OBJECTS, BYTES)));
         SiteAnswer known = narration.step("Fail over to lyon", () -> promote(killed, files.files().getFirst()));
         Set<StoredObject> missing = narration.step("Check lyon for every write that paris acknowledged",
                 () -> compare(known, killed));
-        narration.step("Restart paris, which becomes the secondary", () -> comeBack(missing));
+        narration.step("Restart paris, which becomes the secondary", () -> restartOldPrimary(missing));
         return "Every acknowledged write is intact on at least one site.";
     }
 
@@ -115,7 +115,7 @@ final class TwoSites implements Tour {
         Instant last = Instant.now();
         stored.forEach(object -> acknowledged.put(object, last));
         narration.command(spillway(PARIS, "site", "status"));
-        awaitEverything(paris, last, 0);
+        awaitReplication(paris, last, 0);
         narration.line("Both sites have %,d objects (%s), %s after the last upload.".formatted(stored.size(),
                 new DataSize(stored.stream().mapToLong(StoredObject::size).sum()), since(last)));
     }
@@ -125,7 +125,7 @@ final class TwoSites implements Tour {
      *
      * @param late the number of objects per bucket that may lack their data
      */
-    static void awaitEverything(ApplianceChild primary, Instant before, int late) throws Exception {
+    static void awaitReplication(ApplianceChild primary, Instant before, int late) throws Exception {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         SiteAnswer site = primary.administration().site();
         while (site.complete() == null || !site.complete().isAfter(before) || site.buckets().isEmpty()
@@ -140,12 +140,12 @@ final class TwoSites implements Tour {
     }
 
     /** Returns the time of the kill. */
-    private Instant lose(List<SourceFile> batch) throws Exception {
+    private Instant killPrimaryUnderLoad(List<SourceFile> batch) throws Exception {
         Map<StoredObject, Instant> answered = new ConcurrentHashMap<>();
-        CountDownLatch enough = new CountDownLatch(Math.min(ACKNOWLEDGED, batch.size() / 2));
+        CountDownLatch enough = new CountDownLatch(Math.min(UPLOADS_BEFORE_KILL, batch.size() / 2));
         CompletableFuture<Optional<Exception>> load = CompletableFuture.supplyAsync(() -> {
             try {
-                Crowd.each(batch, file -> {
+                ParallelTasks.forEach(batch, file -> {
                     SourceFile later = file.under("later/");
                     ObjectName name = new ObjectName(BUCKET, later.key());
                     unanswered.add(name);
@@ -176,21 +176,21 @@ final class TwoSites implements Tour {
     /** Fails over, and returns the secondary's status from before its promotion. */
     private SiteAnswer promote(Instant killed, SourceFile file) throws Exception {
         narration.command(spillway(LYON, "site", "promote", "--lost"));
-        SiteAnswer known = chosen();
+        SiteAnswer known = promoteWithRetry();
         StoredObject first = lyon.s3().put(BUCKET, file.under("at-lyon/"));
         acknowledged.put(first, Instant.now());
-        narration.say("Lyon accepted its first write %s after the kill (RTO).".formatted(
+        narration.printParagraph("Lyon accepted its first write %s after the kill (RTO).".formatted(
                 since(killed)));
         return known;
     }
 
     /** Retries, because promotion is refused if the primary was in contact moments ago. */
-    private SiteAnswer chosen() throws Exception {
+    private SiteAnswer promoteWithRetry() throws Exception {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             SiteAnswer known = lyon.administration().site();
             try {
-                lyon.administration().promoteWithoutTheOther();
+                lyon.administration().forcePromote();
                 return known;
             } catch (RefusedException e) {
                 if (System.nanoTime() - end > 0) {
@@ -230,10 +230,10 @@ final class TwoSites implements Tour {
         if (!broken.isEmpty()) {
             throw new DemoException("lyon's recovery point was %s, but %d objects are missing or changed: %s"
                     .formatted(complete, broken.size(),
-                            broken.stream().limit(SHOWN).map(Difference::toString).collect(Collectors.joining("; "))));
+                            broken.stream().limit(MAX_REPORTED_DIFFERENCES).map(Difference::toString).collect(Collectors.joining("; "))));
         }
         narration.line("%,d objects, %d missing, 0 changed".formatted(acknowledged.size(), missing.size()));
-        narration.say("Lyon's recovery point was %s, %s before the kill (RPO).%s".formatted(
+        narration.printParagraph("Lyon's recovery point was %s, %s before the kill (RPO).%s".formatted(
                 complete.truncatedTo(ChronoUnit.MILLIS), seconds(Duration.between(complete, killed)),
                 missing.isEmpty() ? "" : " The missing objects had not finished replicating."));
         return missing;
@@ -243,10 +243,10 @@ final class TwoSites implements Tour {
         return acknowledged.getOrDefault(object, Instant.EPOCH).isAfter(time);
     }
 
-    private void comeBack(Set<StoredObject> missing) throws Exception {
+    private void restartOldPrimary(Set<StoredObject> missing) throws Exception {
         narration.command(commands.spillway("serve", "--data", folder.site(PARIS)));
-        paris = paris.startAgain(children);
-        awaitEverything(lyon, Instant.now(), missing.size());
+        paris = paris.restart(children);
+        awaitReplication(lyon, Instant.now(), missing.size());
         narration.command(spillway(LYON, "site", "verify"));
         ProofAnswer proof = lyon.administration().compareSites();
         // Objects that were partly replicated at the kill remain complete only at paris.
@@ -258,7 +258,7 @@ final class TwoSites implements Tour {
                 proof.buckets().stream().mapToLong(ProvenAnswer::slots).sum() - late,
                 new DataSize(proof.buckets().stream().mapToLong(ProvenAnswer::bytes).sum())));
         narration.command(spillway(PARIS, "site", "left-behind", "list", BUCKET));
-        Set<String> setAside = paris.administration().leftBehind(BUCKET);
+        Set<String> setAside = paris.administration().listUnreplicatedKeys(BUCKET);
         Map<ObjectName, StoredObject> inPlace = missing.stream()
                 .filter(object -> !setAside.contains(object.name().key()))
                 .collect(Collectors.toMap(StoredObject::name, Function.identity()));

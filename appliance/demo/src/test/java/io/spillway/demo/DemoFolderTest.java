@@ -17,14 +17,14 @@ class DemoFolderTest {
     void aLaterDemoReplacesWhatAnEarlierOneMadeAndNothingElse() throws Exception {
         Path outside = Files.createDirectory(root.resolve("outside"));
         Files.writeString(outside.resolve("precious"), "kept");
-        DemoFolder first = DemoFolder.take(root.resolve("demo"));
+        DemoFolder first = DemoFolder.prepare(root.resolve("demo"));
         Files.createDirectories(first.cloud().resolve("2026/11"));
         Files.writeString(first.cloud().resolve("2026/11/pack"), "old");
         Files.createSymbolicLink(first.cloud().resolve("link"), outside);
         Files.writeString(first.policy(), "old");
         Files.writeString(first.path().resolve("notes"), "mine");
 
-        DemoFolder second = DemoFolder.take(root.resolve("demo"));
+        DemoFolder second = DemoFolder.prepare(root.resolve("demo"));
 
         assertThat(second.cloud()).doesNotExist();
         assertThat(second.policy()).doesNotExist();
@@ -37,23 +37,23 @@ class DemoFolderTest {
         Files.createDirectories(root.resolve("cloud"));
         Files.writeString(root.resolve("cloud/letter"), "dear");
 
-        assertThatThrownBy(() -> DemoFolder.take(root)).isInstanceOf(DemoException.class)
+        assertThatThrownBy(() -> DemoFolder.prepare(root)).isInstanceOf(DemoException.class)
                 .hasMessageContaining("holds cloud").hasMessageContaining("--data");
         assertThat(root.resolve("cloud/letter")).hasContent("dear");
     }
 
     @Test
     void anEmptyFolderIsTaken() throws Exception {
-        DemoFolder.take(root);
+        DemoFolder.prepare(root);
 
-        assertThat(DemoFolder.isOne(root)).isTrue();
+        assertThat(DemoFolder.isDemoFolder(root)).isTrue();
     }
 
     @Test
     void aFileIsRefused() throws Exception {
         Path file = Files.writeString(root.resolve("file"), "");
 
-        assertThatThrownBy(() -> DemoFolder.take(file)).isInstanceOf(DemoException.class)
+        assertThatThrownBy(() -> DemoFolder.prepare(file)).isInstanceOf(DemoException.class)
                 .hasMessageContaining("is not a folder");
     }
 }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Random;
 
-import io.spillway.demo.Fingerprint.Middle;
+import io.spillway.demo.Fingerprint.MiddleRange;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,7 +19,7 @@ class FingerprintTest {
     @ValueSource(ints = {1, 2, 3, 10, 65_535, 65_536, 65_537, 200_000, 3_000_000})
     void theMiddleIsThatOfARangeRead(int size) throws IOException {
         byte[] bytes = bytes(size);
-        Middle middle = Middle.of(size).orElseThrow();
+        MiddleRange middle = MiddleRange.of(size).orElseThrow();
 
         Fingerprint made = Fingerprint.of(new ByteArrayInputStream(bytes), size);
 
@@ -32,12 +32,12 @@ class FingerprintTest {
 
     @Test
     void aLongObjectHasAMiddleOfAMebibyte() {
-        assertThat(Middle.of(10L << 20)).contains(new Middle((9L << 20) / 2, 1 << 20));
+        assertThat(MiddleRange.of(10L << 20)).contains(new MiddleRange((9L << 20) / 2, 1 << 20));
     }
 
     @Test
     void anEmptyObjectHasNoMiddle() throws IOException {
-        assertThat(Middle.of(0)).isEmpty();
+        assertThat(MiddleRange.of(0)).isEmpty();
         assertThat(Fingerprint.of(new ByteArrayInputStream(new byte[0]), 0))
                 .isEqualTo(new Fingerprint(SHA256_OF_NOTHING, SHA256_OF_NOTHING));
     }

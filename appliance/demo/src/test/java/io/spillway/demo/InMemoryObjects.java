@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
-import io.spillway.demo.Fingerprint.Middle;
+import io.spillway.demo.Fingerprint.MiddleRange;
 import io.spillway.demo.ObjectReader.ObjectName;
 import io.spillway.demo.ObjectReader.StoredObject;
 
@@ -32,15 +32,15 @@ final class InMemoryObjects implements ObjectReader {
     }
 
     @Override
-    public Map<ObjectName, Seen> list(String bucket) {
+    public Map<ObjectName, ObjectSummary> list(String bucket) {
         return objects.entrySet().stream().filter(entry -> entry.getKey().bucket().equals(bucket))
                 .collect(Collectors.toMap(Map.Entry::getKey, entry -> seen(entry.getValue())));
     }
 
     @Override
-    public Seen head(ObjectName name) throws MissingObjectException {
-        Seen seen = seen(bytes(name));
-        return new Seen(seen.size(), headEtag.orElse(seen.etag()), seen.storageClass());
+    public ObjectSummary head(ObjectName name) throws MissingObjectException {
+        ObjectSummary seen = seen(bytes(name));
+        return new ObjectSummary(seen.size(), headEtag.orElse(seen.etag()), seen.storageClass());
     }
 
     @Override
@@ -49,7 +49,7 @@ final class InMemoryObjects implements ObjectReader {
     }
 
     @Override
-    public String readRange(ObjectName name, Middle wanted) throws MissingObjectException {
+    public String readRange(ObjectName name, MiddleRange wanted) throws MissingObjectException {
         byte[] part = Arrays.copyOfRange(range.apply(bytes(name)), (int) wanted.first(), (int) wanted.last() + 1);
         return fingerprint(part, part.length).whole();
     }
@@ -62,8 +62,8 @@ final class InMemoryObjects implements ObjectReader {
         return bytes;
     }
 
-    private static Seen seen(byte[] bytes) {
-        return new Seen(bytes.length, etag(bytes), "STANDARD");
+    private static ObjectSummary seen(byte[] bytes) {
+        return new ObjectSummary(bytes.length, etag(bytes), "STANDARD");
     }
 
     private static String etag(byte[] bytes) {

@@ -52,7 +52,7 @@ class SourceFilesTest {
         assertThat(keys(found)).containsExactly("kept");
         assertThat(found.leftOut()).containsOnly(entry(Reason.HIDDEN, 2), entry(Reason.BUILT, 1),
                 entry(Reason.DATA, 2), entry(Reason.LINK, 1), entry(Reason.LARGE, 1));
-        assertThat(found.leftOutText(ROOMY)).isEqualTo("2 hidden, 1 build folders, 2 data directories, "
+        assertThat(found.describeSkipped(ROOMY)).isEqualTo("2 hidden, 1 build folders, 2 data directories, "
                 + "1 links and special files, 1 too large");
     }
 
@@ -78,10 +78,10 @@ class SourceFilesTest {
         assertThat(keys(byNumber)).containsExactly("file-0", "file-1", "file-2");
         assertThat(byNumber.full()).isTrue();
         assertThat(keys(byBytes)).containsExactly("file-0", "file-1");
-        assertThat(byBytes.leftOutText(ROOMY)).contains("the remaining files (the limit is 100 files, 1000 B in total");
+        assertThat(byBytes.describeSkipped(ROOMY)).contains("the remaining files (the limit is 100 files, 1000 B in total");
         assertThat(all.files()).hasSize(5);
         assertThat(all.full()).isFalse();
-        assertThat(all.leftOutText(ROOMY)).isEqualTo("nothing");
+        assertThat(all.describeSkipped(ROOMY)).isEqualTo("nothing");
     }
 
     @Test

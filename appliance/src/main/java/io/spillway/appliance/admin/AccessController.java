@@ -19,7 +19,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AccessAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.access.AccessEvaluation;
@@ -47,11 +47,11 @@ public class AccessController {
     private final AccessKeyRegister keys;
     private final Authenticator credentials;
     private final IdentityAdministration identities;
-    private final Facts facts;
+    private final NodeDescription facts;
     private final Clock clock;
 
     AccessController(ClusterNode cluster, AccessKeyRegister keys, Authenticator credentials,
-            IdentityAdministration identities, Facts facts, Clock clock) {
+            IdentityAdministration identities, NodeDescription facts, Clock clock) {
         this.cluster = cluster;
         this.keys = keys;
         this.credentials = credentials;
@@ -73,19 +73,19 @@ public class AccessController {
             @Nullable @QueryValue String context) throws ObjectStoreException {
         try {
             var explanation = new AccessExplanation(cluster.directory(), RequestNamespace.bucket(bucket),
-                    given(key).map(ObjectKey::new));
+                    nonEmpty(key).map(ObjectKey::new));
             AccessAnswer.Decision decision = null;
-            if (given(action).isPresent()) {
-                var made = explanation.decide(given(accessKey).map(this::caller).orElse(AccountPrincipal.ANONYMOUS),
-                        permission(given(action).get()), request(given(context).orElse("")));
+            if (nonEmpty(action).isPresent()) {
+                var made = explanation.decide(nonEmpty(accessKey).map(this::caller).orElse(AccountPrincipal.ANONYMOUS),
+                        permission(nonEmpty(action).get()), parseConditionKeys(nonEmpty(context).orElse("")));
                 decision = new AccessAnswer.Decision(made.allowed(), made.reason());
-            } else if (given(accessKey).or(() -> given(context)).isPresent()) {
+            } else if (nonEmpty(accessKey).or(() -> nonEmpty(context)).isPresent()) {
                 throw new IllegalArgumentException("name the action too, such as s3:GetObject");
             }
             BucketAccess settings = explanation.settings();
             return new AccessAnswer(bucket, explanation.owner().value(),
                     settings.ownership().orElse(BucketAccess.Ownership.ObjectWriter).name(), explanation.isPublic(),
-                    Stream.of(BucketAccess.Block.values()).filter(settings::has).map(Enum::name).toList(),
+                    Stream.of(BucketAccess.Block.values()).filter(settings::isBlockEnabled).map(Enum::name).toList(),
                     Stream.concat(explanation.grants(keys).stream()
                             .map(grant -> new AccessAnswer.Grant(grant.who(), grant.what(), grant.source())),
                             identitiesOf(explanation.owner())).toList(),
@@ -103,7 +103,7 @@ public class AccessController {
                         "IAM of the owner"));
     }
 
-    private static Optional<String> given(@Nullable String text) {
+    private static Optional<String> nonEmpty(@Nullable String text) {
         return Optional.ofNullable(text).filter(value -> !value.isEmpty());
     }
 
@@ -126,7 +126,7 @@ public class AccessController {
                         + "; name one such as s3:GetObject or s3:ListBucket"));
     }
 
-    private Consumer<ConditionKeys> request(String context) {
+    private Consumer<ConditionKeys> parseConditionKeys(String context) {
         Map<String, List<String>> named = new HashMap<>();
         for (String line : context.lines().toList()) {
             String[] pair = line.split("=", 2);

@@ -52,16 +52,16 @@ public final class AccessFilter implements Ordered {
     static final String CALLER = "spillway.caller";
     private static final String KEY = "spillway.key";
     /** The request and response fields that are audited. All others, including secrets, are omitted. */
-    private static final Set<String> NAMES = Set.of("name", "id", "account", "accessKeyId", "role", "bucket", "prefix",
+    private static final Set<String> AUDITED_FIELDS = Set.of("name", "id", "account", "accessKeyId", "role", "bucket", "prefix",
             "key",
             "method", "query", "seconds", "versions", "deleted",
             "target", "type", "policy", "rule", "version", "next", "remove", "run", "backup", "recall", "dryRun",
             "arn", "transfer", "source", "destination", "folder", "folders", "keys", "rate", "sha256", "on", "object",
             "maxFunctions",
             "maxModuleBytes", "maxRunMillis", "kind", "action", "bytesPerSecond", "since");
-    private static final int LONGEST_PATH = 200;
+    private static final int MAX_PATH_LENGTH = 200;
     /** Holds any object key whole. */
-    private static final int LONGEST = 1024;
+    private static final int MAX_VALUE_LENGTH = 1024;
     private static final Logger LOG = LoggerFactory.getLogger(AccessFilter.class);
 
     private final AdminKeys keys;
@@ -69,14 +69,14 @@ public final class AccessFilter implements Ordered {
     private final AdminConfiguration configuration;
     private final Connections connections;
     private final PageAccess pages;
-    private final OwnApi own;
+    private final LocalAdminApi own;
     private final Optional<ClusterAudit> cluster;
     /** Tracks refused requests by key name; callers without a valid token share one entry. */
-    private final Map<String, Refusals> refusals = new ConcurrentHashMap<>();
+    private final Map<String, RefusalLogThrottle> refusals = new ConcurrentHashMap<>();
 
     AccessFilter(AdminKeys keys, SingleSignOn logins, AdminConfiguration configuration, Connections connections,
             PageAccess pages,
-            OwnApi own, Optional<ClusterAudit> cluster) {
+            LocalAdminApi own, Optional<ClusterAudit> cluster) {
         this.cluster = cluster;
         this.own = own;
         this.pages = pages;
@@ -89,18 +89,18 @@ public final class AccessFilter implements Ordered {
     @RequestFilter
     @Nullable
     HttpResponse<?> admit(HttpRequest<?> request) {
-        if (PageAccess.decides(request)) {
-            connections.showed(request.getRemoteAddress(), pages.isLoggedIn(request));
+        if (PageAccess.isDashboardRequest(request)) {
+            connections.recordAuthentication(request.getRemoteAddress(), pages.isLoggedIn(request));
             return null;
         }
-        Role needed = needed(request);
+        Role needed = requiredRole(request);
         if (needed == Role.ANYONE || TenantFilter.decides(request)) {
             return null;
         }
         Optional<AdminKeys.Entry> caller = request.getHeaders().getAuthorization()
                 .filter(header -> header.regionMatches(true, 0, SCHEME, 0, SCHEME.length()))
                 .flatMap(header -> find(header.substring(SCHEME.length()).strip()));
-        connections.showed(request.getRemoteAddress(), caller.isPresent());
+        connections.recordAuthentication(request.getRemoteAddress(), caller.isPresent());
         if (caller.isEmpty()) {
             return refused(request, "without a valid token",
                     HttpResponse.unauthorized().header("WWW-Authenticate", "Bearer"),
@@ -115,7 +115,7 @@ public final class AccessFilter implements Ordered {
         }
         request.setAttribute(KEY, caller.get());
         if (needed.compareTo(Role.VIEWER) > 0 && request.getMethod() != HttpMethod.GET) {
-            if (!AuditLog.hasRoom()) {
+            if (!AuditLog.hasCapacity()) {
                 return refused(request, "with the key " + name, HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE),
                         "the audit log cannot be written fast enough, so changes have to wait; try again, and if it stays"
                                 + " so, look at the disk of log.folder");
@@ -152,7 +152,7 @@ public final class AccessFilter implements Ordered {
         return HIGHEST_PRECEDENCE;
     }
 
-    private Role needed(HttpRequest<?> request) {
+    private Role requiredRole(HttpRequest<?> request) {
         Role named = RouteAttributes.getRouteMatch(request)
                 .flatMap(route -> route.getAnnotationMetadata().enumValue(Needs.class, Role.class))
                 .orElse(Role.OPERATOR);
@@ -162,10 +162,10 @@ public final class AccessFilter implements Ordered {
 
     private HttpResponse<?> refused(HttpRequest<?> request, String caller, MutableHttpResponse<?> response,
             String why) {
-        long count = refusals.computeIfAbsent(caller, _ -> new Refusals()).add();
+        long count = refusals.computeIfAbsent(caller, _ -> new RefusalLogThrottle()).add();
         if (count > 0) {
             LOG.warn("refused a request {}: {} from {}, answered {}; refused since the last such line: {}", caller,
-                    route(request), own.person(request), response.code(), count);
+                    route(request), own.clientAddress(request), response.code(), count);
         }
         return response.body(new ErrorAnswer(why));
     }
@@ -174,21 +174,21 @@ public final class AccessFilter implements Ordered {
         Map<String, String> subject = new TreeMap<>();
         request.getAttribute(ACCOUNT, String.class).ifPresent(account -> subject.put("account", account));
         RequestNamespace.of(request).ifPresent(namespace -> subject.put("namespace", namespace.name().value()));
-        request.getBody().ifPresent(body -> name(body, subject));
+        request.getBody().ifPresent(body -> addAuditedFields(body, subject));
         if (response.code() < HttpStatus.BAD_REQUEST.getCode()) {
-            response.getBody().ifPresent(body -> name(body, subject));
+            response.getBody().ifPresent(body -> addAuditedFields(body, subject));
         }
-        var change = AuditLog.write(caller, route(request), subject, response.code(), own.person(request));
+        var change = AuditLog.write(caller, route(request), subject, response.code(), own.clientAddress(request));
         cluster.ifPresent(nodes -> nodes.replicate(change));
     }
 
     private static String route(HttpRequest<?> request) {
         String path = request.getPath();
-        return request.getMethod() + " " + path.substring(0, Math.min(path.length(), LONGEST_PATH));
+        return request.getMethod() + " " + path.substring(0, Math.min(path.length(), MAX_PATH_LENGTH));
     }
 
-    private static String cut(String text) {
-        return text.substring(0, Math.min(text.length(), LONGEST));
+    private static String truncate(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_VALUE_LENGTH));
     }
 
     /** Quotas come as a map, with their names in any case. */
@@ -196,35 +196,35 @@ public final class AccessFilter implements Ordered {
         for (Limit limit : Limit.values()) {
             body.forEach((name, most) -> {
                 if (limit.name().equalsIgnoreCase(String.valueOf(name))) {
-                    subject.put(limit.name().toLowerCase(Locale.ROOT), cut(String.valueOf(most)));
+                    subject.put(limit.name().toLowerCase(Locale.ROOT), truncate(String.valueOf(most)));
                 }
             });
         }
     }
 
-    private static void name(Object body, Map<String, String> subject) {
+    private static void addAuditedFields(Object body, Map<String, String> subject) {
         if (body instanceof Map<?, ?> quota) {
             limits(quota, subject);
         }
         if (body instanceof KeyTraceAnswer trace) {
             var revoked = trace.findings().stream().filter(finding -> finding.state().equals("revoked"))
                     .map(finding -> finding.subject() + ": " + finding.what()).toList();
-            subject.put("revoked", cut(revoked.size() + " " + revoked));
+            subject.put("revoked", truncate(revoked.size() + " " + revoked));
         }
         if (!(body instanceof Record)) {
             return;
         }
         for (RecordComponent component : body.getClass().getRecordComponents()) {
-            if (NAMES.contains(component.getName())) {
+            if (AUDITED_FIELDS.contains(component.getName())) {
                 try {
                     // Controllers of other packages have private bodies.
                     Method accessor = component.getAccessor();
                     accessor.setAccessible(true);
                     Object value = accessor.invoke(body);
                     if (value instanceof Record) {
-                        name(value, subject);
+                        addAuditedFields(value, subject);
                     } else if (value != null) {
-                        subject.put(component.getName(), cut(value.toString()));
+                        subject.put(component.getName(), truncate(value.toString()));
                     }
                 } catch (ReflectiveOperationException e) {
                     throw new IllegalStateException("a record of this package hides " + component, e);

@@ -88,7 +88,7 @@ public final class AdminServer implements AutoCloseable {
 
     /** Returns the handler of requests forwarded by other nodes. */
     public AdminRequestHandler administration() {
-        return context.getBean(OwnApi.class);
+        return context.getBean(LocalAdminApi.class);
     }
 
     /** Returns the server's URL with the bound port. */
@@ -124,7 +124,7 @@ public final class AdminServer implements AutoCloseable {
                 "micronaut.netty.event-loops.default.prefer-native-transport", false);
     }
 
-    public record Facts(String version, NodeId node, URI s3, Optional<URI> swift, Path dataDirectory,
+    public record NodeDescription(String version, NodeId node, URI s3, Optional<URI> swift, Path dataDirectory,
             Configuration configuration) {
         /** The S3 endpoint for a client that reaches this node as {@code host}, which replaces a wildcard address. */
         public URI s3At(@Nullable String host) {

@@ -18,11 +18,11 @@ import io.spillway.admin.Caveat;
 import io.spillway.admin.PromiseAnswer;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.Bill.RuleBill;
-import io.spillway.policy.bill.Bill.Sum;
+import io.spillway.policy.bill.Bill.CostSummary;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.bill.Prognosis;
-import io.spillway.policy.bill.Terms;
-import io.spillway.policy.bill.Terms.Stored;
+import io.spillway.policy.bill.BillingTerms;
+import io.spillway.policy.bill.BillingTerms.TargetUsage;
 import io.spillway.policy.price.Money;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tiering.cost.promise.Promise;
@@ -34,19 +34,19 @@ public final class BillAnswers {
     private BillAnswers() {}
 
     /** Converts a finished estimate. */
-    public static BillAnswer of(Bill bill, Terms terms, long unreadRows) {
+    public static BillAnswer of(Bill bill, BillingTerms terms, long unreadRows) {
         return of(new Stage(null, "done", null, bill.objects()), bill, terms, null, unreadRows);
     }
 
     /** How far a bill is that is made in the background. */
     record Stage(@Nullable String id, String state, @Nullable String problem, long looked) {}
 
-    static BillAnswer of(Stage stage, Bill bill, Terms terms, BillAnswer.@Nullable Room room) {
+    static BillAnswer of(Stage stage, Bill bill, BillingTerms terms, BillAnswer.@Nullable Room room) {
         return of(stage, bill, terms, room, 0);
     }
 
-    private static BillAnswer of(Stage stage, Bill bill, Terms terms, BillAnswer.@Nullable Room room, long unreadRows) {
-        List<Tariff> tariffs = Stream.concat(terms.targets().values().stream(), terms.here().stream()).toList();
+    private static BillAnswer of(Stage stage, Bill bill, BillingTerms terms, BillAnswer.@Nullable Room room, long unreadRows) {
+        List<Tariff> tariffs = Stream.concat(terms.targets().values().stream(), terms.sourceTariff().stream()).toList();
         return new BillAnswer(stage.id(), stage.state(), stage.problem(), stage.looked(), bill.objects(), bill.bytes(),
                 terms.from(),
                 terms.currency(),
@@ -56,7 +56,7 @@ public final class BillAnswers {
                 bill.rules().stream().map(rule -> line(Optional.of(rule), rule.sum(), true)).toList(),
                 bill.weeks().stream().map(week -> new Week(week.policy(), week.rule(), week.action().toString(), week
                         .target(), week.week(), week.objects(), week.bytes(), week.expected())).toList(),
-                terms.already().entrySet().stream().sorted(Map.Entry.comparingByKey()).map(
+                terms.existingUsage().entrySet().stream().sorted(Map.Entry.comparingByKey()).map(
                         target -> standing(target.getKey(), target.getValue(), terms)).toList(),
                 room,
                 Stream.of(bill.protection(), terms.warnings(), bill.warnings()).flatMap(List::stream).toList(),
@@ -93,7 +93,7 @@ public final class BillAnswers {
                 "both costs count bytes uncompressed, and omit minimum charges and the storage of backups");
         return new PromiseAnswer(promise.since(), promise.since().plus(Duration.ofDays(comparison.days())),
                 promise.finish().orElse(null), promise.currency(),
-                figures(promise.after(promise.days())), figures(promise.after(comparison.days())),
+                figures(promise.totalsAfter(promise.days())), figures(promise.totalsAfter(comparison.days())),
                 figures(comparison.actual()), notes);
     }
 
@@ -103,16 +103,16 @@ public final class BillAnswers {
     }
 
     private static Line line(Prognosis.UpkeepBill upkeep) {
-        Sum sum = upkeep.sum();
+        CostSummary sum = upkeep.sum();
         return new Line(null, "(" + upkeep.purpose().name().toLowerCase(Locale.ROOT) + ")",
                 "upkeep of " + upkeep.target(), upkeep.target(), null, 0, 0,
                 sum.requests(), null, 0, amounts(sum.months()), round(sum.firstYear().amount()),
                 sum.firstYear().complete(), null, null, null, null);
     }
 
-    private static Line line(Optional<RuleBill> rule, Sum sum, boolean allRead) {
+    private static Line line(Optional<RuleBill> rule, CostSummary sum, boolean allRead) {
         boolean known = !sum.staying().isEmpty() && sum.staying().stream().allMatch(Money::complete);
-        return new Line(text(rule, RuleBill::policy), text(rule, RuleBill::rule), text(rule, RuleBill::does),
+        return new Line(text(rule, RuleBill::policy), text(rule, RuleBill::rule), text(rule, RuleBill::describeAction),
                 text(rule, RuleBill::target),
                 rule.flatMap(RuleBill::prices).map(prices -> prices.place().toString()).orElse(null), sum.objects(),
                 sum.bytes(), sum.requests(), sum.time().map(time -> round(time.toSeconds() / 3600.0)).orElse(null),
@@ -126,10 +126,10 @@ public final class BillAnswers {
         return rule.map(part).orElse(null);
     }
 
-    private static Standing standing(String name, Stored stored, Terms terms) {
+    private static Standing standing(String name, TargetUsage stored, BillingTerms terms) {
         Optional<Tariff> prices = Optional.ofNullable(terms.targets().get(name));
         return new Standing(name, prices.map(tariff -> tariff.place().toString()).orElse(null), stored.bytes(),
-                prices.map(tariff -> new MovePrice(tariff, terms.layout().in(name)).standing(stored.objects(),
+                prices.map(tariff -> new MovePrice(tariff, terms.layout().forTarget(name)).existingStorageCost(stored.objects(),
                         stored.bytes()))
                         .filter(Money::complete).map(month -> round(month.amount())).orElse(null));
     }

@@ -74,7 +74,7 @@ public class BucketController {
         }
     }
 
-    public static ListingAnswer.Entry answer(ObjectHistory.Listed listed) {
+    public static ListingAnswer.Entry answer(ObjectHistory.ListedObject listed) {
         var object = listed.object();
         Optional<Due> next = listed.next();
         return new ListingAnswer.Entry(object.generation().key().value(), object.generation().length(),

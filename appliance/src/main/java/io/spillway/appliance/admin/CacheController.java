@@ -22,7 +22,7 @@ import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.tiered.ReadCache;
-import io.spillway.cluster.tiered.ReadCache.Use;
+import io.spillway.cluster.tiered.ReadCache.HitStatistics;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tiering.cost.price.PriceCatalog;
@@ -50,7 +50,7 @@ public class CacheController {
                 cache.clear();
             }
             return AdminClient
-                    .write(new CacheAnswer(cache.bytes(), cache.capacity(), 0, cache.uses().entrySet().stream()
+                    .write(new CacheAnswer(cache.bytes(), cache.capacity(), 0, cache.statistics().entrySet().stream()
                             .map(use -> reads(use.getKey(), use.getValue(), Optional.empty())).toList()));
         });
     }
@@ -74,22 +74,22 @@ public class CacheController {
         for (String answer : nodes.routes().collect(ROUTE, order)) {
             all.add(Objects.requireNonNull(ObjectMapper.getDefault().readValue(answer, CacheAnswer.class)));
         }
-        Map<String, Use> uses = new TreeMap<>();
+        Map<String, HitStatistics> uses = new TreeMap<>();
         all.stream().flatMap(node -> node.targets().stream()).filter(reads -> RequestNamespace.contains(reads.target()))
                 .forEach(reads -> uses.merge(reads.target(),
-                        new Use(reads.hits(), reads.hitBytes(), reads.misses(), reads.missBytes(), reads.savedBytes()),
-                        Use::plus));
+                        new HitStatistics(reads.hits(), reads.hitBytes(), reads.misses(), reads.missBytes(), reads.savedBytes()),
+                        HitStatistics::plus));
         return new CacheAnswer(all.stream().mapToLong(CacheAnswer::bytes).sum(),
                 all.stream().mapToLong(CacheAnswer::capacityBytes).sum(),
                 Math.max(0, nodes.cluster().member().members().size() - all.size()),
                 uses.entrySet().stream()
-                        .map(use -> reads(NamespaceName.local(use.getKey()), use.getValue(), prices.of(use.getKey())))
+                        .map(use -> reads(NamespaceName.local(use.getKey()), use.getValue(), prices.tariffOf(use.getKey())))
                         .toList());
     }
 
-    private static TargetReads reads(String target, Use use, Optional<Tariff> tariff) {
+    private static TargetReads reads(String target, HitStatistics use, Optional<Tariff> tariff) {
         return new TargetReads(target, use.hits(), use.hitBytes(), use.misses(), use.missBytes(), use.savedBytes(),
-                tariff.map(known -> known.readingOne(use.savedBytes() / Math.max(1, use.hits())).amount() * use.hits())
+                tariff.map(known -> known.singleReadCost(use.savedBytes() / Math.max(1, use.hits())).amount() * use.hits())
                         .orElse(null),
                 tariff.map(known -> known.book().currency()).orElse(null));
     }

@@ -49,7 +49,7 @@ public final class ClusterAudit {
     private static final int HEARTBEATS_PER_FETCH = 5;
     /** Each may bring a whole replica. */
     private static final int PARALLEL_FETCHES = 8;
-    private static final Duration TIMEOUT = Peers.Service.BRIEF;
+    private static final Duration TIMEOUT = Peers.Service.DEFAULT_TIMEOUT;
     /** Whole seconds are written without a fraction, and their Z would sort after one. */
     private static final Comparator<Change> NEWEST_FIRST = Comparator
             .comparing(change -> change.time().replace("Z", ""), Comparator.reverseOrder());
@@ -174,7 +174,7 @@ public final class ClusterAudit {
             replica = new AuditReplica(file, AuditReplica.MAX_CHARACTERS);
             try {
                 if (!Files.exists(file)) {
-                    replica.merge(AuditLog.last(log.folder(), Integer.MAX_VALUE).stream()
+                    replica.merge(AuditLog.readLatest(log.folder(), Integer.MAX_VALUE).stream()
                             .map(change -> AuditReplica.line(change, nodes.self().toString()))
                             .collect(Collectors.joining()));
                 }
@@ -188,7 +188,7 @@ public final class ClusterAudit {
     private String ownChanges() {
         try {
             return nodes.self() + " "
-                    + AdminClient.write(new AuditAnswer(AuditLog.last(log.folder(), CHANGES), List.of()));
+                    + AdminClient.write(new AuditAnswer(AuditLog.readLatest(log.folder(), CHANGES), List.of()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -23,7 +23,7 @@ import io.spillway.admin.ClusterAnswer.RepairAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.ClusterNode;
-import io.spillway.cluster.api.job.JobOrder;
+import io.spillway.cluster.api.job.RecurringJobSettings;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.directory.engine.Groups;
 import io.spillway.cluster.directory.topology.GroupMap;
@@ -55,11 +55,11 @@ class ClusterController {
         return new ClusterAnswer(nodes.nodes().stream()
                 .map(node -> new ClusterAnswer.NodeAnswer(node.node().toString(), node.address().toString(),
                         node.leads(), node.answers(),
-                        survey.map(all -> all.behind(map, node.node().toString())).orElse(node.behind()),
+                        survey.map(all -> all.entriesBehind(map, node.node().toString())).orElse(node.behind()),
                         node.volumes(), role(map, node.node())))
                 .toList(),
-                repair(), JobOrder.of(nodes.cluster().registry().texts(), Repair.NAME).isPaused(),
-                survey.map(_ -> groups.tolerance(nodes.cluster().conscience()::reaches)).orElse(null));
+                repair(), RecurringJobSettings.of(nodes.cluster().registry().stateStore(), Repair.NAME).isPaused(),
+                survey.map(_ -> groups.tolerance(nodes.cluster().conscience()::isReachable)).orElse(null));
     }
 
     private static String role(GroupMap map, NodeId node) {
@@ -72,12 +72,12 @@ class ClusterController {
     private RepairAnswer repair() {
         ClusterNode own = nodes.cluster();
         long made = Job.progress(own.registry(), Repair.NAME).values().stream()
-                .mapToLong(one -> one.count(Repair.MADE)).sum();
-        return own.repair().counted().map(run -> new RepairAnswer(
+                .mapToLong(one -> one.count(Repair.FILES_WRITTEN)).sum();
+        return own.repair().lastCompletedPass().map(run -> new RepairAnswer(
                 run.ended().orElseThrow().truncatedTo(ChronoUnit.SECONDS).toString(),
-                own.repair().progress().ended().isEmpty(), run.count(Repair.EXAMINED), made, run.count(Repair.WAITING),
-                run.count(Repair.SINGLE), run.count(Repair.SINGLE_BYTES), run.count(Repair.LOST),
-                run.count(Job.UNREAD))).orElse(null);
+                own.repair().progress().ended().isEmpty(), run.count(Repair.EXAMINED), made, run.count(Repair.DEGRADED),
+                run.count(Repair.ON_ONE_NODE), run.count(Repair.ON_ONE_NODE_BYTES), run.count(Repair.LOST),
+                run.count(Job.UNREADABLE_BUCKETS))).orElse(null);
     }
 
     /** Makes a token by which one node can join, within an hour. */

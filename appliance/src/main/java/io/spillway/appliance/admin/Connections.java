@@ -38,19 +38,19 @@ import org.jspecify.annotations.Nullable;
  */
 @Singleton
 public final class Connections implements BeanCreatedEventListener<NettyServerCustomizer.Registry> {
-    static final int MOST = 256;
+    static final int MAX_CONNECTIONS = 256;
     /**
      * A request that meets the closing of its connection fails, so clients must close idle ones first: Java's does after 30 seconds
      * and Go's after 90. Micronaut closes all after five minutes.
      */
     private static final Duration TRUSTED_IDLE = Duration.ofSeconds(270);
     /** Extra loopback connections, for when remote administrators occupy all others. */
-    private static final int MORE_FOR_THIS_MACHINE = 32;
+    private static final int LOOPBACK_RESERVE = 32;
     /** An IPv6 client controls a whole /64 network. */
     private static final int IPV6_NETWORK_BYTES = 8;
 
     private final AdminServer.ConnectionRules rules;
-    /** Holds at most {@link #MOST} open connections, plus those from the local machine. */
+    /** Holds at most {@link #MAX_CONNECTIONS} open connections, plus those from the local machine. */
     private final Set<Connection> open = new HashSet<>();
 
     Connections(AdminServer.ConnectionRules rules) {
@@ -69,7 +69,7 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
     }
 
     /** Notes whether the last request of this client showed a valid token. */
-    synchronized void showed(InetSocketAddress client, boolean token) {
+    synchronized void recordAuthentication(InetSocketAddress client, boolean token) {
         open.stream().filter(each -> each.client.equals(client)).forEach(each -> each.trusted = token);
     }
 
@@ -86,15 +86,15 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
         }
     }
 
-    private synchronized boolean enter(Connection added) {
-        if (open.size() >= MOST) {
-            Optional<Connection> leaves = leastNeeded();
+    private synchronized boolean tryAdmit(Connection added) {
+        if (open.size() >= MAX_CONNECTIONS) {
+            Optional<Connection> leaves = evictionCandidate();
             leaves.ifPresent(one -> {
                 open.remove(one);
                 var _ = one.channel.close();
             });
             boolean here = added.client.getAddress().isLoopbackAddress();
-            if (leaves.isEmpty() && !(here && open.size() < MOST + MORE_FOR_THIS_MACHINE)) {
+            if (leaves.isEmpty() && !(here && open.size() < MAX_CONNECTIONS + LOOPBACK_RESERVE)) {
                 return false;
             }
         }
@@ -102,7 +102,7 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
     }
 
     /** Returns empty if every connection is serving an authenticated request. */
-    private Optional<Connection> leastNeeded() {
+    private Optional<Connection> evictionCandidate() {
         Map<ByteBuffer, Long> strangers = open.stream().filter(each -> !each.trusted)
                 .collect(Collectors.groupingBy(Connection::network, Collectors.counting()));
         long now = System.nanoTime();
@@ -147,7 +147,7 @@ public final class Connections implements BeanCreatedEventListener<NettyServerCu
         @Override
         public void onInitialPipelineBuilt() {
             Connection connection = new Connection(channel);
-            if (!enter(connection)) {
+            if (!tryAdmit(connection)) {
                 var _ = channel.close();
                 return;
             }

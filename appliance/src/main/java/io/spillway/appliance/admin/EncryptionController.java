@@ -22,7 +22,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.RecoveryKey;
-import io.spillway.keys.RecoveryKey.PublicHalf;
+import io.spillway.keys.RecoveryKey.RecoveryPublicKey;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
 import io.spillway.tiering.TierException;
@@ -30,7 +30,7 @@ import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.target.admin.KeyRotation;
 import io.spillway.tiering.target.admin.KeyRotation.Changed;
 import io.spillway.tiering.target.admin.TargetAdministration;
-import io.spillway.tiering.target.admin.TargetAdministration.Described;
+import io.spillway.tiering.target.admin.TargetAdministration.TargetDescription;
 
 /** The keys that bytes in targets are encrypted with. */
 @Controller("/v1")
@@ -40,11 +40,11 @@ public class EncryptionController {
     private final KeyRotation changes;
     private final TargetAdministration targets;
     private final BackupScheduler backups;
-    private final AdminServer.Facts facts;
+    private final AdminServer.NodeDescription facts;
     private final Optional<SitePairs> pairs;
 
     EncryptionController(AccountKeys keys, KeyRotation changes, TargetAdministration targets, BackupScheduler backups,
-            AdminServer.Facts facts, Optional<SitePairs> pairs) {
+            AdminServer.NodeDescription facts, Optional<SitePairs> pairs) {
         this.pairs = pairs;
         this.targets = targets;
         this.backups = backups;
@@ -60,27 +60,27 @@ public class EncryptionController {
         if (keys.recovery().isEmpty()) {
             throw new TierException("there is no recovery key yet; it comes with the first encrypted target");
         }
-        Changed<PublicHalf> confirmed = changes.confirm(half.parse())
+        Changed<RecoveryPublicKey> confirmed = changes.confirm(half.parse())
                 .orElseThrow(() -> new TierException(
                         "this is not the newest recovery key of this node. That one was shown by"
                                 + " the last \"spillway key recovery rotate\", or with the first encrypted target. If it is lost, make"
                                 + " another: spillway key recovery rotate"));
-        return new RecoveryAnswer(null, true, confirmed.left());
+        return new RecoveryAnswer(null, true, confirmed.problems());
     }
 
     /** Creates a recovery key, which is returned only once. The old key works until the new one is confirmed. */
     @Post("/recovery/renewals")
     @Needs(Role.OPERATOR)
     RecoveryAnswer renew() throws IOException {
-        Changed<RecoveryKey> renewed = changes.renewRecovery();
-        return new RecoveryAnswer(renewed.made().text(), false, renewed.left());
+        Changed<RecoveryKey> renewed = changes.rotateRecoveryKey();
+        return new RecoveryAnswer(renewed.result().text(), false, renewed.problems());
     }
 
     /** Rotates the master key and starts new backups. */
     @Post("/master-key/renewals")
     @Needs(Role.OPERATOR)
     MasterKeyAnswer renewMasterKey() throws IOException, TierException {
-        changes.renewMasterKey();
+        changes.rotateMasterKey();
         return new MasterKeyAnswer(facts.dataDirectory().resolve("master.key").toString(), backUpEverywhere(),
                 keys.master().vaultKey().orElse(null));
     }
@@ -88,7 +88,7 @@ public class EncryptionController {
     /** Returns a message for each target whose backup did not start. */
     private List<String> backUpEverywhere() {
         List<String> left = new ArrayList<>();
-        for (Described target : targets.list()) {
+        for (TargetDescription target : targets.list()) {
             try {
                 backups.begin(target.record().name());
             } catch (TierException e) {
@@ -108,7 +108,7 @@ public class EncryptionController {
         if (peer.isPresent() && pair.orElseThrow().follows(account)) {
             throw new TierException("nothing was destroyed: " + peer.get() + " is the primary; run this there");
         }
-        List<String> left = new ArrayList<>(changes.shred(account).left());
+        List<String> left = new ArrayList<>(changes.shred(account).problems());
         if (peer.isPresent()) {
             try {
                 pair.orElseThrow().sendKeys();
@@ -126,9 +126,9 @@ public class EncryptionController {
     @Serdeable
     record Half(@Nullable String publicHalf, @Nullable String recoveryKey) {
 
-        private PublicHalf parse() {
+        private RecoveryPublicKey parse() {
             return recoveryKey == null
-                    ? new PublicHalf(String.valueOf(publicHalf))
+                    ? new RecoveryPublicKey(String.valueOf(publicHalf))
                     : Parameter.read(RecoveryKey::parse, recoveryKey).publicHalf();
         }
 

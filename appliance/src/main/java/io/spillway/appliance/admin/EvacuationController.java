@@ -45,7 +45,7 @@ public class EvacuationController {
     @Needs(Role.VIEWER)
     EvacuationAnswer look(@PathVariable String target, @Nullable @QueryValue String to)
             throws TierException, ObjectStoreException {
-        return answer(evacuations.look(RequestNamespace.qualify(target),
+        return answer(evacuations.status(RequestNamespace.qualify(target),
                 Optional.ofNullable(to).map(RequestNamespace::qualify)), to);
     }
 
@@ -68,14 +68,14 @@ public class EvacuationController {
         jobs.stop(RequestNamespace.qualify(target));
     }
 
-    private EvacuationAnswer answer(Evacuations.Look look, @Nullable String to) {
+    private EvacuationAnswer answer(Evacuations.EvacuationStatus look, @Nullable String to) {
         String state = look.evacuation().map(evacuation -> look.isEmpty()
                 ? "done"
                 : evacuation.paused() ? "paused" : "running").orElse("none");
         return new EvacuationAnswer(look.target(), state, look.evacuation().map(Evacuation::to).orElse(to),
                 look.left().objects(), look.left().remoteObjects(), look.left().bytes(),
                 look.archived().map(EvacuationController::answer).orElse(null),
-                look.cost().map(cost -> cost.money().text(cost.currency())).orElse(null), look.decrypts(),
+                look.cost().map(cost -> cost.money().format(cost.currency())).orElse(null), look.decrypts(),
                 look.policies(),
                 look.waits(),
                 Optional.ofNullable(to).map(RequestNamespace::qualify).or(() -> look.evacuation().map(Evacuation::to))
@@ -88,7 +88,7 @@ public class EvacuationController {
     private static EvacuationAnswer.Archive answer(Evacuations.Archived archived) {
         return new EvacuationAnswer.Archive(archived.restores(), archived.restoring(), archived.hours().orElse(null),
                 archived.early().filter(early -> early.money().amount() >= 0.01)
-                        .map(early -> early.money().text(early.currency())).orElse(null));
+                        .map(early -> early.money().format(early.currency())).orElse(null));
     }
 
     /** Which target, into which other one, and whether it is to pause. */

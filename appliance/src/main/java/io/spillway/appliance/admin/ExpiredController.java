@@ -72,7 +72,7 @@ public class ExpiredController {
         List<ContainerEntry> page = history.buckets(RequestNamespace.current(), Optional.empty(), PAGE);
         while (!page.isEmpty()) {
             for (ContainerEntry bucket : page) {
-                Expiry.Aside aside = expiry.aside(bucket.ref());
+                Expiry.Aside aside = expiry.softDeletedUsage(bucket.ref());
                 if (aside.versions() > 0) {
                     buckets.add(new ExpiredAnswer.Aside(bucket.name().value(), aside.versions(), aside.bytes()));
                 }
@@ -94,7 +94,7 @@ public class ExpiredController {
         ContainerRef container = container(bucket);
         List<Expired> page = page(container, prefix, from);
         return new ExpiredAnswer(page.stream().map(ExpiredController::answer).toList(),
-                held(expiry.held(container)), next(page));
+                held(expiry.brakedPolicies(container)), next(page));
     }
 
     static ExpiredAnswer.Expired answer(Expired gone) {
@@ -104,7 +104,7 @@ public class ExpiredController {
 
     private List<Expired> page(ContainerRef container, @Nullable String prefix, @Nullable String from)
             throws ObjectStoreException {
-        return expiry.expired(container, prefix == null ? "" : prefix, Optional.ofNullable(from).map(
+        return expiry.listExpired(container, prefix == null ? "" : prefix, Optional.ofNullable(from).map(
                 ExpiredController::position), PAGE);
     }
 
@@ -134,15 +134,15 @@ public class ExpiredController {
         List<Expired> page = page(container, wanted.key() == null ? wanted.prefix() : wanted.key(), wanted.from());
         List<Expired> lost = new ArrayList<>();
         List<Expired> whole = new ArrayList<>();
-        for (Expired gone : page.stream().filter(wanted::means).toList()) {
+        for (Expired gone : page.stream().filter(wanted::matches).toList()) {
             // A marker has no bytes; the object that it hides may have lost its own.
             VersionId object = gone.marked()
-                    ? history.behind(container, gone.key()).orElse(gone.version())
+                    ? history.newestHiddenVersion(container, gone.key()).orElse(gone.version())
                     : gone.version();
             (census.isLost(container, gone.key(), object) ? lost : whole).add(gone);
         }
-        Set<VersionId> back = Set.copyOf(expiry.bringBack(container, whole.stream().map(Expired::version).toList(),
-                clock.instant().plus(Recalls.STAY)));
+        Set<VersionId> back = Set.copyOf(expiry.undelete(container, whole.stream().map(Expired::version).toList(),
+                clock.instant().plus(Recalls.DEFAULT_PIN_DURATION)));
         return new ExpiredAnswer.BroughtBack(back.size(), whole.stream().filter(gone -> back.contains(gone.version()))
                 .mapToLong(Expired::bytes).sum(),
                 whole.stream().filter(gone -> !back.contains(gone.version())).map(
@@ -157,9 +157,9 @@ public class ExpiredController {
     ExpiredAnswer.Dropped drop(String bucket, @Body Wanted wanted) throws ObjectStoreException {
         ContainerRef container = container(bucket);
         List<Expired> page = page(container, wanted.key() == null ? wanted.prefix() : wanted.key(), wanted.from());
-        List<Expired> asked = page.stream().filter(wanted::means).toList();
+        List<Expired> asked = page.stream().filter(wanted::matches).toList();
         List<Expired> gone = asked.stream().filter(each -> !each.marked()).toList();
-        expiry.drop(container, gone.stream().map(Expired::version).toList());
+        expiry.purge(container, gone.stream().map(Expired::version).toList());
         return new ExpiredAnswer.Dropped(gone.size(), gone.stream().mapToLong(Expired::bytes).sum(),
                 asked.size() - gone.size(), next(page));
     }
@@ -168,7 +168,7 @@ public class ExpiredController {
     @Serdeable
     record Wanted(@Nullable String key, @Nullable String version, @Nullable String prefix, @Nullable String rule,
             @Nullable String from) {
-        boolean means(Expired gone) {
+        boolean matches(Expired gone) {
             return (key == null || gone.key().value().equals(key)) && (rule == null || gone.rule().equals(rule))
                     && (version == null || gone.version().value().equals(version));
         }
@@ -181,15 +181,15 @@ public class ExpiredController {
         ContainerRef container = container(bucket);
         Instant now = clock.instant();
         Duration time = allowed.time() == null ? pastNextRuns(container, now) : Parameter.duration(allowed.time());
-        List<Held> let = expiry.allow(container, time);
-        engine.brakes().look();
+        List<Held> let = expiry.releaseBrake(container, time);
+        engine.brakes().refresh();
         return new ExpiredAnswer.LetGo(held(let), now.plus(time));
     }
 
     private Duration pastNextRuns(ContainerRef container, Instant now) throws ObjectStoreException {
-        return expiry.held(container).stream().flatMap(held -> runs.next(held.policy().split(":")[0]).stream())
+        return expiry.brakedPolicies(container).stream().flatMap(held -> runs.nextRunTime(held.policy().split(":")[0]).stream())
                 .map(next -> Duration.between(now, next)).filter(Duration::isPositive)
-                .max(Comparator.naturalOrder()).orElse(Duration.ZERO).plus(Expiry.BRAKED);
+                .max(Comparator.naturalOrder()).orElse(Duration.ZERO).plus(Expiry.BRAKE_WINDOW);
     }
 
     /** How long, such as {@code 7d}. Without it for a day, and until a day after the policy's next run. */

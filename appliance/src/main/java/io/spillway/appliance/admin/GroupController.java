@@ -71,7 +71,7 @@ class GroupController {
             return new MetadataGroup(group.id(), state(group, survey), load.getCount(), load.getSum(),
                     group.replicas().stream().sorted(Comparator.comparing(Replica::address))
                             .map(replica -> new GroupReplica(replica.node(),
-                                    replica.address(), state(group, replica, survey), survey.behind(group, replica)))
+                                    replica.address(), state(group, replica, survey), survey.entriesBehind(group, replica)))
                             .toList());
         }).toList(),
                 pending.stream().limit(LISTED_MOVES).map(move -> answer(move.bucket(), Optional.of(move))).toList(),
@@ -85,7 +85,7 @@ class GroupController {
         if (survey.leader(group).isEmpty()) {
             return survey.tolerance(group) < 0 ? "unavailable" : "electing";
         }
-        return !group.members().stream().allMatch(survey::runs)
+        return !group.members().stream().allMatch(survey::isRunning)
                 ? "degraded"
                 : group.changing() ? "changing" : "healthy";
     }

@@ -10,7 +10,7 @@ import io.micronaut.scheduling.TaskExecutors;
 import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.node.Bootstrap;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -23,11 +23,11 @@ import io.spillway.membership.ClusterMembership;
 @ExecuteOn(TaskExecutors.BLOCKING)
 class HealthController {
     private final ClusterView view;
-    private final Facts facts;
+    private final NodeDescription facts;
     private final Optional<ClusterMembership> nodes;
     private final Optional<Bootstrap> bootstrap;
 
-    HealthController(ClusterView view, Facts facts, Optional<ClusterMembership> nodes, Optional<Bootstrap> bootstrap) {
+    HealthController(ClusterView view, NodeDescription facts, Optional<ClusterMembership> nodes, Optional<Bootstrap> bootstrap) {
         this.bootstrap = bootstrap;
         this.facts = facts;
         this.view = view;

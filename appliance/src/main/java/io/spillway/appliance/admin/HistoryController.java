@@ -24,7 +24,7 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.policy.due.Outlook.Due;
 import io.spillway.tier.run.IntentCounts;
-import io.spillway.tier.run.Spending.Waits;
+import io.spillway.tier.run.Spending.WaitReason;
 import io.spillway.tiering.status.ObjectHistory;
 import org.jspecify.annotations.Nullable;
 
@@ -43,20 +43,20 @@ public class HistoryController {
     @Needs(Role.VIEWER)
     HistoryAnswer history(@QueryValue String bucket, @QueryValue String key, @Nullable @QueryValue String version)
             throws ObjectStoreException {
-        ObjectHistory.Story story = history.of(RequestNamespace.bucket(bucket),
+        ObjectHistory.ObjectStatus story = history.of(RequestNamespace.bucket(bucket),
                 Parameter.read(ObjectKey::new, key), Optional.ofNullable(version).map(
                         id -> Parameter.read(VersionId::parse, id)));
         return new HistoryAnswer(story.latest().map(HistoryController::transition).orElse(null),
-                story.proven().map(HistoryController::proof).orElse(null),
+                story.verification().map(HistoryController::proof).orElse(null),
                 story.stays().orElse(null),
                 story.outlook().map(HistoryController::outlook).orElse(null),
                 story.lifecycle().map(HistoryController::outlook).orElse(null),
-                story.reading().map(cost -> new HistoryAnswer.Cost(cost.money().amount(), cost.currency(),
+                story.readCost().map(cost -> new HistoryAnswer.Cost(cost.money().amount(), cost.currency(),
                         cost.money().complete())).orElse(null),
                 story.deleted().map(deletion -> new HistoryAnswer.Deleted(deletion.marker().id().toString(),
                         deletion.marker().modified(), deletion.marker().by(),
                         deletion.behind().map(VersionId::toString).orElse(null))).orElse(null),
-                story.expired().stream().map(ExpiredController::answer).toList(), story.keeper().orElse(null),
+                story.expired().stream().map(ExpiredController::answer).toList(), story.holdingSite().orElse(null),
                 story.capacity().map(HistoryController::outlook).orElse(null));
     }
 
@@ -75,12 +75,12 @@ public class HistoryController {
 
     private static String movement(Movement movement) {
         return switch (movement) {
-            case Movement.Tier tier -> (tier.copies() ? "copy to " : "tier to ") + tier.target();
+            case Movement.Tier tier -> (tier.makesProtectionCopy() ? "copy to " : "tier to ") + tier.target();
             case Movement.Recall _ -> "recall";
         };
     }
 
-    private static HistoryAnswer.Proof proof(ObjectHistory.Proven proven) {
+    private static HistoryAnswer.Proof proof(ObjectHistory.LastVerification proven) {
         Optional<Doubt> doubt = proven.proof().doubt();
         return new HistoryAnswer.Proof(proven.proof().grade().name().toLowerCase(Locale.ROOT), proven.proof().at(),
                 doubt.map(found -> found.cause().name().toLowerCase(Locale.ROOT)).orElse(null),
@@ -109,13 +109,13 @@ public class HistoryController {
         return state instanceof TransitionState.Abandoned(String reason) ? reason : null;
     }
 
-    private static HistoryAnswer.Outlook outlook(ObjectHistory.Prospect prospect) {
+    private static HistoryAnswer.Outlook outlook(ObjectHistory.PolicyEvaluation prospect) {
         return new HistoryAnswer.Outlook(prospect.policy().policy().name(), prospect.policy().number(),
                 prospect.policy().policy().replicate().orElse(null),
                 prospect.ruleNow().orElse(null), prospect.next().map(Due::rule).orElse(null),
                 prospect.next().map(HistoryController::dueAt).orElse(null),
-                prospect.next().map(due -> due.then().toString()).orElse(null), prospect.there(),
-                prospect.waits().flatMap(Waits::until).orElse(null), prospect.waits().map(Waits::reason).orElse(null),
+                prospect.next().map(due -> due.then().toString()).orElse(null), prospect.alreadyApplied(),
+                prospect.waits().flatMap(WaitReason::until).orElse(null), prospect.waits().map(WaitReason::reason).orElse(null),
                 prospect.reasons().stream().map(reason -> new HistoryAnswer.Reason(reason.rule().name(),
                         reason.rule().then().toString(), reason.condition().render())).toList(),
                 prospect.policy().policy().protect().target().orElse(null));

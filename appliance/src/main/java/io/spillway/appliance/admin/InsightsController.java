@@ -49,7 +49,7 @@ public class InsightsController {
         }
         return switch (insights.of(new Insights.Selection(RequestNamespace.current(), name))) {
             case State.Done<Report>(Report report) -> answer("done", total(report).objects(), report, bucket);
-            case State.Looking<Report>(long scanned, Optional<Report> previous) ->
+            case State.Running<Report>(long scanned, Optional<Report> previous) ->
                 previous.map(report -> answer("running", scanned, report, bucket))
                         .orElseGet(() -> new InsightsAnswer("running", scanned, null, 0, 0, List.of(), List.of()));
             case State.Failed<Report>(String reason) ->

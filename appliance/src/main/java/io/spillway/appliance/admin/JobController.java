@@ -20,7 +20,7 @@ import io.spillway.admin.JobAnswer.NodeRun;
 import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.ClusterNode;
-import io.spillway.cluster.api.job.JobOrder;
+import io.spillway.cluster.api.job.RecurringJobSettings;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.upkeep.Job;
@@ -43,7 +43,7 @@ class JobController {
     @Get
     @Needs(Role.VIEWER)
     List<JobAnswer> jobs() {
-        return nodes.cluster().upkeep().ids().stream().map(this::job).toList();
+        return nodes.cluster().upkeep().jobIds().stream().map(this::job).toList();
     }
 
     private JobAnswer job(String name) {
@@ -51,9 +51,9 @@ class JobController {
         Map<NodeId, Job.Progress> runs = Job.progress(own.registry(), name);
         // This node's live progress is newer than its stored progress.
         runs.put(nodes.self(), own.upkeep().progress().get(name));
-        JobOrder order = own.upkeep().find(name).orElseThrow();
+        RecurringJobSettings order = own.upkeep().find(name).orElseThrow();
         return new JobAnswer(name, order.isPaused(), order.bytesPerSecond(), runs.entrySet().stream()
-                .filter(run -> !run.getValue().reason().isEmpty() && !own.conscience().isGone(run.getKey()))
+                .filter(run -> !run.getValue().reason().isEmpty() && !own.conscience().isRemoved(run.getKey()))
                 .map(run -> new NodeRun(run.getKey().toString(), run.getValue().begun(),
                         run.getValue().ended().orElse(null), run.getValue().counts()))
                 .sorted(Comparator.comparing(NodeRun::node)).toList());
@@ -64,16 +64,16 @@ class JobController {
     @Needs(Role.OPERATOR)
     JobAnswer order(@PathVariable String name, @Body Wish wish) throws ObjectStoreException {
         UpkeepJobs upkeep = nodes.cluster().upkeep();
-        if (!upkeep.ids().contains(name)) {
+        if (!upkeep.jobIds().contains(name)) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND,
-                    "there is no job " + name + "; there are " + String.join(", ", upkeep.ids()));
+                    "there is no job " + name + "; there are " + String.join(", ", upkeep.jobIds()));
         }
         if (wish.bytesPerSecond() != null && wish.bytesPerSecond() < 0) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "bytesPerSecond is " + wish.bytesPerSecond() + "; write 0 for the default, or more");
         }
-        JobOrder now = upkeep.find(name).orElseThrow();
-        upkeep.order(name, wish.paused() == null ? now.isPaused() : wish.paused(),
+        RecurringJobSettings now = upkeep.find(name).orElseThrow();
+        upkeep.configure(name, wish.paused() == null ? now.isPaused() : wish.paused(),
                 wish.bytesPerSecond() == null ? now.bytesPerSecond() : wish.bytesPerSecond());
         return job(name);
     }

@@ -61,13 +61,13 @@ public class KeyController {
         KeyRights rights = Parameter.read(bucket -> new KeyRights(request.access(),
                 bucket.isEmpty() ? Optional.empty() : Optional.of(RequestNamespace.bucket(bucket)),
                 request.prefix() == null ? "" : request.prefix()), request.bucket() == null ? "" : request.bucket());
-        AccessKey key = generator.next(RequestNamespace.account(request.account())).with(rights);
-        Optional<Instant> end = Optional.ofNullable(request.expires()).map(this::in);
+        AccessKey key = generator.next(RequestNamespace.account(request.account())).withPermissions(rights);
+        Optional<Instant> end = Optional.ofNullable(request.expires()).map(this::timeAfter);
         if (Boolean.TRUE.equals(request.scanner())) {
             scanners.mark(key.account(), key.id());
         }
         change(() -> keys.add(key, end));
-        return made(key);
+        return toNewKeyAnswer(key);
     }
 
     /** Makes a successor with the same rights, which expires when this one would; the key works beside it for a time. */
@@ -75,12 +75,12 @@ public class KeyController {
     @Needs(Role.OPERATOR)
     NewKeyAnswer rotate(String id, @Body Rotation request) throws ObjectStoreException {
         KeyEntry old = find(id);
-        AccessKey successor = generator.next(old.account()).with(old.rights());
-        change(() -> keys.replace(id, successor, in(request.overlap())));
+        AccessKey successor = generator.next(old.account()).withPermissions(old.rights());
+        change(() -> keys.replace(id, successor, timeAfter(request.overlap())));
         if (scanners.isMarked(old.account(), id)) {
             scanners.mark(old.account(), successor.id());
         }
-        return made(successor);
+        return toNewKeyAnswer(successor);
     }
 
     /** The key is refused from now on, until it is enabled. */
@@ -115,7 +115,7 @@ public class KeyController {
 
     private KeyAnswer end(String id, Optional<Instant> end) {
         find(id);
-        change(() -> keys.endAt(id, end));
+        change(() -> keys.disableAt(id, end));
         return answer(find(id));
     }
 
@@ -146,21 +146,21 @@ public class KeyController {
         }
     }
 
-    private Instant in(@Nullable String duration) {
+    private Instant timeAfter(@Nullable String duration) {
         Duration length = Parameter.read(text -> DurationText.parse(text).orElseThrow(
-                () -> new IllegalArgumentException("\"" + text + "\" is not a valid duration; " + DurationText.REMEDY)),
+                () -> new IllegalArgumentException("\"" + text + "\" is not a valid duration; " + DurationText.SYNTAX_HINT)),
                 duration);
         return clock.instant().plus(length);
     }
 
-    private static NewKeyAnswer made(AccessKey key) {
+    private static NewKeyAnswer toNewKeyAnswer(AccessKey key) {
         return new NewKeyAnswer(key.account().toString(), key.id(), key.secret().reveal(), key.rights().toString());
     }
 
     private KeyAnswer answer(KeyEntry entry) {
         return new KeyAnswer(entry.account().toString(), entry.id(), entry.rights().toString(),
-                entry.created().toString(), entry.end().map(Instant::toString).orElse(null),
-                entry.end().filter(end -> !clock.instant().isBefore(end)).isEmpty(),
+                entry.created().toString(), entry.validUntil().map(Instant::toString).orElse(null),
+                entry.validUntil().filter(end -> !clock.instant().isBefore(end)).isEmpty(),
                 scanners.isMarked(entry.account(), entry.id()));
     }
 

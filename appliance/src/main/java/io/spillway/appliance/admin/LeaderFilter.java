@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 @ServerFilter(Filter.MATCH_ALL_PATTERN)
 @Requires(beans = ClusterMembership.class)
 final class LeaderFilter implements Ordered {
-    private static final Set<String> SENT = Set.of("authorization", "content-type", "accept");
+    private static final Set<String> FORWARDED_HEADERS = Set.of("authorization", "content-type", "accept");
 
     private final ClusterMembership nodes;
-    private final OwnApi api;
+    private final LocalAdminApi api;
 
-    LeaderFilter(ClusterMembership nodes, OwnApi api) {
+    LeaderFilter(ClusterMembership nodes, LocalAdminApi api) {
         this.nodes = nodes;
         this.api = api;
     }
@@ -46,17 +46,17 @@ final class LeaderFilter implements Ordered {
     HttpResponse<?> forward(HttpRequest<?> request, @Body byte @Nullable [] body) {
         URI uri = request.getUri();
         String path = uri.getRawPath();
-        if (!nodes.isTogether() || !path.startsWith(OwnApi.ROUTES) || path.startsWith(UpgradeController.ROUTE)
+        if (!nodes.isTogether() || !path.startsWith(LocalAdminApi.ROUTES) || path.startsWith(UpgradeController.ROUTE)
                 || path.equals("/v1/audit")
                 || path.startsWith(TenantFilter.ROUTES + "/endpoint")) {
             return null;
         }
         Map<String, String> headers = new HashMap<>();
-        SENT.forEach(name -> Optional.ofNullable(request.getHeaders().get(name))
+        FORWARDED_HEADERS.forEach(name -> Optional.ofNullable(request.getHeaders().get(name))
                 .ifPresent(value -> headers.put(name, value)));
         try {
-            return nodes.forwarding().elsewhere(new AdminRequestHandler.Request(request.getMethodName(),
-                    uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery(), api.person(request), headers,
+            return nodes.forwarding().forwardAdminRequest(new AdminRequestHandler.Request(request.getMethodName(),
+                    uri.getRawQuery() == null ? path : path + "?" + uri.getRawQuery(), api.clientAddress(request), headers,
                     body == null ? new byte[0] : body)).map(answer -> {
                         AccessFilter.skipAudit(request);
                         return answer(answer);

@@ -28,7 +28,7 @@ import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
 import io.spillway.replication.failover.DivergentChanges;
 import io.spillway.replication.failover.DivergentWrites;
-import io.spillway.replication.failover.DivergentWrites.Decided;
+import io.spillway.replication.failover.DivergentWrites.PageResult;
 import io.spillway.replication.protocol.DivergenceCursor;
 import io.spillway.replication.protocol.DivergencePage;
 import io.spillway.replication.protocol.DivergenceQuery;
@@ -51,7 +51,7 @@ public class LeftBehindController {
     @Needs(Role.VIEWER)
     LeftBehindAnswer list(@Nullable @QueryValue String bucket, @Nullable @QueryValue String prefix,
             @Nullable @QueryValue String from) throws TierException {
-        DivergenceQuery wanted = wanted(new Chosen(bucket, null, prefix, null, null, null));
+        DivergenceQuery wanted = toQuery(new Chosen(bucket, null, prefix, null, null, null));
         Optional<Cursor> cursor = DivergentChangeAnswers.cursor(from);
         LeftBehindAnswer objects = cursor.isPresent()
                 ? new LeftBehindAnswer(List.of(), null, List.of())
@@ -59,15 +59,15 @@ public class LeftBehindController {
         return objects.next() != null
                 ? objects
                 : DivergentChangeAnswers.append(objects,
-                        done(left -> left.changes().list(wanted, cursor.orElse(Cursor.START))));
+                        withDivergentWrites(left -> left.changes().list(wanted, cursor.orElse(Cursor.START))));
     }
 
     private LeftBehindAnswer objects(DivergenceQuery wanted, @Nullable String from) throws TierException {
-        DivergencePage page = done(left -> left.list(wanted, place(from)));
+        DivergencePage page = withDivergentWrites(left -> left.list(wanted, parseCursor(from)));
         List<ContainerName> unheard = new ArrayList<>();
         if (from == null) {
-            unheard.addAll(done(left -> left.unheard(wanted)));
-            unheard.addAll(done(_ -> pair().orElseThrow().uncompared()).stream()
+            unheard.addAll(withDivergentWrites(left -> left.unreportedBuckets(wanted)));
+            unheard.addAll(withDivergentWrites(_ -> pair().orElseThrow().uncomparedBuckets()).stream()
                     .filter(name -> wanted.bucket().map(name::equals).orElse(true)).toList());
         }
         return new LeftBehindAnswer(page.objects().stream().map(left -> new LeftBehindAnswer.Left(left.here(),
@@ -80,8 +80,8 @@ public class LeftBehindController {
     @Needs(Role.OPERATOR)
     LeftBehindAnswer.Decided take(@Body Chosen chosen) throws TierException {
         Optional<ObjectKey> as = Optional.ofNullable(chosen.as()).map(text -> Parameter.read(ObjectKey::new, text));
-        Work<Decided> objects = left -> left.take(wanted(chosen), as, place(chosen.from()));
-        return as.isPresent() ? answer(done(objects)) : decide(chosen, objects, DivergentChanges::take);
+        Work<PageResult> objects = left -> left.recover(toQuery(chosen), as, parseCursor(chosen.from()));
+        return as.isPresent() ? answer(withDivergentWrites(objects)) : decide(chosen, objects, DivergentChanges::recover);
     }
 
     /** Permanently deletes a page of unreplicated writes. */
@@ -92,7 +92,7 @@ public class LeftBehindController {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
                     "\"as\" applies to take only; select an object with \"key\"");
         }
-        return decide(chosen, left -> left.drop(wanted(chosen), place(chosen.from())), DivergentChanges::drop);
+        return decide(chosen, left -> left.drop(toQuery(chosen), parseCursor(chosen.from())), DivergentChanges::drop);
     }
 
     private interface Resolution {
@@ -100,16 +100,16 @@ public class LeftBehindController {
                 throws IOException, ObjectStoreException;
     }
 
-    private LeftBehindAnswer.Decided decide(Chosen chosen, Work<Decided> ofObjects, Resolution ofChanges)
+    private LeftBehindAnswer.Decided decide(Chosen chosen, Work<PageResult> ofObjects, Resolution ofChanges)
             throws TierException {
         Optional<Cursor> cursor = DivergentChangeAnswers.cursor(chosen.from());
         var objects = cursor.isPresent()
                 ? new LeftBehindAnswer.Decided(0, 0, List.of(), null)
-                : answer(done(ofObjects));
+                : answer(withDivergentWrites(ofObjects));
         return objects.next() != null
                 ? objects
                 : DivergentChangeAnswers.append(objects,
-                        done(left -> ofChanges.on(left.changes(), wanted(chosen), cursor.orElse(Cursor.START))));
+                        withDivergentWrites(left -> ofChanges.on(left.changes(), toQuery(chosen), cursor.orElse(Cursor.START))));
     }
 
     /**
@@ -122,7 +122,7 @@ public class LeftBehindController {
     record Chosen(@Nullable String bucket, @Nullable String key, @Nullable String prefix, @Nullable String version,
             @Nullable String as, @Nullable String from) {}
 
-    private static DivergenceQuery wanted(Chosen chosen) {
+    private static DivergenceQuery toQuery(Chosen chosen) {
         return new DivergenceQuery(
                 Optional.ofNullable(chosen.bucket()).map(RequestNamespace::bucket),
                 Optional.ofNullable(chosen.key()).map(text -> Parameter.read(ObjectKey::new, text)),
@@ -131,7 +131,7 @@ public class LeftBehindController {
     }
 
     /** Parses a SITE/BUCKET/VERSION/KEY cursor. The key comes last because it may contain slashes. */
-    private static Optional<DivergenceCursor> place(@Nullable String from) {
+    private static Optional<DivergenceCursor> parseCursor(@Nullable String from) {
         return Optional.ofNullable(from).map(text -> Parameter.read(LeftBehindController::read, text));
     }
 
@@ -149,7 +149,7 @@ public class LeftBehindController {
                 + last.last().version().value() + "/" + last.last().key()).orElse(null);
     }
 
-    private static LeftBehindAnswer.Decided answer(Decided decided) {
+    private static LeftBehindAnswer.Decided answer(PageResult decided) {
         return new LeftBehindAnswer.Decided(decided.done().size(),
                 decided.done().stream().mapToLong(DivergentVersion::bytes).sum(),
                 decided.kept().stream().map(kept -> new LeftBehindAnswer.Kept(kept.object().bucket().value(),
@@ -161,7 +161,7 @@ public class LeftBehindController {
         T on(DivergentWrites left) throws IOException, ObjectStoreException;
     }
 
-    private <T> T done(Work<T> work) throws TierException {
+    private <T> T withDivergentWrites(Work<T> work) throws TierException {
         try {
             return work.on(pair().orElseThrow(SiteController::withoutSites).leftBehind());
         } catch (IOException | ObjectStoreException e) {

@@ -59,7 +59,7 @@ public class LostController {
                 new ContainerRef(parts.group(2)), new KeptVersions(parts.group(3)));
     }
 
-    private static Lost answer(LostVersions.Lost lost) {
+    private static Lost answer(LostVersions.LostVersion lost) {
         return new Lost(lost.bucket().value(), lost.version().key().value(), lost.version().version().value(),
                 lost.version().length(), lost.loss().kind().name().toLowerCase(Locale.ROOT),
                 lost.loss().target().orElse(null), lost.loss().since().orElse(null), lost.history(),

@@ -42,7 +42,7 @@ public class NamespaceController {
     private final ClusterView view;
     private final S3Configuration s3;
 
-    NamespaceController(ClusterNode cluster, ClusterView view, AdminServer.Facts facts) {
+    NamespaceController(ClusterNode cluster, ClusterView view, AdminServer.NodeDescription facts) {
         this.directory = cluster.registry();
         this.view = view;
         this.s3 = facts.configuration().s3();

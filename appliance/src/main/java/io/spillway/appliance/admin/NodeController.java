@@ -17,7 +17,7 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.spillway.admin.AuditAnswer;
 import io.spillway.admin.ConfigurationAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.configuration.LogConfiguration;
 import io.spillway.appliance.configuration.LogConfiguration.Destination;
 import io.spillway.appliance.credentials.AdminKeys.Role;
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 @Controller("/v1")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class NodeController {
-    private final Facts facts;
+    private final NodeDescription facts;
     private final Optional<ClusterAudit> nodes;
 
-    NodeController(Facts facts, Optional<ClusterAudit> nodes) {
+    NodeController(NodeDescription facts, Optional<ClusterAudit> nodes) {
         this.nodes = nodes;
         this.facts = facts;
     }
@@ -68,7 +68,7 @@ public class NodeController {
         return nodes.isPresent() && nodes.get().isCluster()
                 ? nodes.get().read(selection)
                 : new AuditAnswer(selection
-                        .apply(AuditLog.last(log.folder(), search == null ? limit : Integer.MAX_VALUE).stream())
+                        .apply(AuditLog.readLatest(log.folder(), search == null ? limit : Integer.MAX_VALUE).stream())
                         .toList(), List.of());
     }
 }

@@ -36,7 +36,7 @@ public final class Parameter {
 
     static Duration duration(String text) {
         return DurationText.parse(text).orElseThrow(() -> new HttpStatusException(HttpStatus.BAD_REQUEST,
-                "\"" + text + "\" is not a valid duration; " + DurationText.REMEDY));
+                "\"" + text + "\" is not a valid duration; " + DurationText.SYNTAX_HINT));
     }
 
     /** Until when rules leave a recalled object here: an instant, or the word {@code forever}. */

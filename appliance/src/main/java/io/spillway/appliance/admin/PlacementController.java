@@ -21,7 +21,7 @@ import io.micronaut.scheduling.annotation.ExecuteOn;
 import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.PlacementAnswer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
@@ -44,7 +44,7 @@ import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ObjectPlacement;
-import io.spillway.gateway.s3.auth.PresignedAddress;
+import io.spillway.gateway.s3.auth.UrlPresigner;
 import io.spillway.keys.AccountKeys;
 import io.spillway.tier.engine.TieringEngine;
 
@@ -52,19 +52,19 @@ import io.spillway.tier.engine.TieringEngine;
 @Controller("/v1/placement")
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class PlacementController {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration DOWNLOAD = Duration.ofMinutes(5);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration URL_LIFETIME = Duration.ofMinutes(5);
 
     private static final Principal ADMINISTRATOR = new Principal.SystemPrincipal("administration");
 
     private final ClusterView view;
     private final AccessKeyRegister keys;
-    private final Facts facts;
+    private final NodeDescription facts;
     private final Clock clock;
     private final AccountKeys encryption;
     private final TieringEngine engine;
 
-    PlacementController(ClusterView view, AccessKeyRegister keys, Facts facts, Clock clock, AccountKeys encryption,
+    PlacementController(ClusterView view, AccessKeyRegister keys, NodeDescription facts, Clock clock, AccountKeys encryption,
             TieringEngine engine) {
         this.encryption = encryption;
         this.engine = engine;
@@ -81,7 +81,7 @@ public class PlacementController {
             throws ObjectStoreException {
         ObjectRef current = ObjectRef.current(RequestNamespace.bucket(bucket),
                 Parameter.read(ObjectKey::new, key));
-        ObjectRef asked = version == null ? current : current.at(Parameter.read(VersionId::parse, version));
+        ObjectRef asked = version == null ? current : current.atVersion(Parameter.read(VersionId::parse, version));
         return answer(view.explain(context(), asked));
     }
 
@@ -101,9 +101,9 @@ public class PlacementController {
                         + " has no access key that may read this object; make one with: spillway key create --account "
                         + account));
         return new PlacementAnswer.Download(
-                new PresignedAddress(facts.s3At(wanted.host()), facts.configuration().s3().region())
-                        .download(key, object, now, DOWNLOAD).toString(),
-                now.plus(DOWNLOAD));
+                new UrlPresigner(facts.s3At(wanted.host()), facts.configuration().s3().region())
+                        .download(key, object, now, URL_LIFETIME).toString(),
+                now.plus(URL_LIFETIME));
     }
 
     /** Names the requested object, and the {@code host} by which the caller reaches this machine. */
@@ -111,7 +111,7 @@ public class PlacementController {
     record Wanted(@Nullable String bucket, @Nullable String key, @Nullable String host) {}
 
     private RequestContext context() {
-        return new RequestContext(ADMINISTRATOR, UUID.randomUUID().toString(), clock.instant().plus(PATIENCE));
+        return new RequestContext(ADMINISTRATOR, UUID.randomUUID().toString(), clock.instant().plus(REQUEST_TIMEOUT));
     }
 
     private PlacementAnswer answer(ObjectPlacement placement) {
@@ -146,7 +146,7 @@ public class PlacementController {
                 .filter(Location.Remote.class::isInstance).map(location -> ((Location.Remote) location).copy())
                 .findFirst().flatMap(engine.restores()::find);
         return restoration.map(known -> switch (known) {
-            case Restoration.UnderWay _ -> "is being restored";
+            case Restoration.InProgress _ -> "is being restored";
             case Restoration.Done(Instant end) -> "restored, can be read until " + end;
         }).orElse(placement.stat().isArchived() ? "has to be restored before it is read" : null);
     }

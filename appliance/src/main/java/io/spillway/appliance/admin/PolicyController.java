@@ -65,8 +65,8 @@ import io.spillway.tiering.policy.RunProgress;
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class PolicyController {
     /** A client that needs to wait longer for a run repeats the request. */
-    private static final int LONGEST_WAIT_SECONDS = 30;
-    private static final int MOST_VERSIONS = 50;
+    private static final int MAX_WAIT_SECONDS = 30;
+    private static final int MAX_VERSIONS = 50;
     private static final String PLANNED = IntentCounts.name(new TransitionState.Planned());
 
     private final PolicyRegistry policies;
@@ -96,7 +96,7 @@ public class PolicyController {
             case CheckResult.Rejected(List<Problem> problems) ->
                 new CheckAnswer(false, null, List.of(), problems.stream().map(PolicyController::answer).toList());
             case CheckResult.Accepted(Policy accepted) -> {
-                Optional<String> obstacle = policies.obstacle(accepted);
+                Optional<String> obstacle = policies.activationProblem(accepted);
                 yield new CheckAnswer(obstacle.isEmpty(), accepted.name(),
                         accepted.rules().stream().map(Rule::name).toList(),
                         obstacle.map(List::of).orElseGet(() -> warnings(accepted)).stream()
@@ -119,7 +119,7 @@ public class PolicyController {
     @Needs(Role.VIEWER)
     List<LifecycleAnswer> lifecycles() {
         List<LifecycleAnswer> answers = new ArrayList<>();
-        Instant next = runs.next(BucketLifecycles.NAME).orElse(clock.instant());
+        Instant next = runs.nextRunTime(BucketLifecycles.NAME).orElse(clock.instant());
         for (ContainerEntry bucket : policies.lifecycles().buckets()) {
             if (!RequestNamespace.contains(bucket.account())) {
                 continue;
@@ -127,10 +127,10 @@ public class PolicyController {
             List<LifecycleAnswer.Rule> rules = new ArrayList<>();
             String problem = null;
             try {
-                problem = policies.lifecycles().refused(bucket).orElse(null);
+                problem = policies.lifecycles().accessWarning(bucket).orElse(null);
                 policies.lifecycles().of(bucket, next).map(known -> known.policy().rules()).orElse(List.of())
                         .forEach(rule -> rules.add(new LifecycleAnswer.Rule(rule.name(), rule.then().toString())));
-                policies.lifecycles().aborts(bucket).forEach((rule, days) -> rules.add(new LifecycleAnswer.Rule(
+                policies.lifecycles().abortDaysByRule(bucket).forEach((rule, days) -> rules.add(new LifecycleAnswer.Rule(
                         rule + ": abort", "abort uploads after " + days + (days == 1 ? " day" : " days"))));
             } catch (ObjectStoreException e) {
                 problem = e.getMessage();
@@ -147,7 +147,7 @@ public class PolicyController {
     @Needs(Role.AUTHOR)
     LifecycleAnswer.Paused pauseLifecycles(@Body Whose whose) throws TierException {
         policies.lifecycles().pause(whose.owner(), whose.named());
-        return new LifecycleAnswer.Paused(policies.lifecycles().paused(), List.of());
+        return new LifecycleAnswer.Paused(policies.lifecycles().describePauses(), List.of());
     }
 
     /** Resumes lifecycle rules, and reports other pauses that still apply. */
@@ -155,13 +155,13 @@ public class PolicyController {
     @Needs(Role.AUTHOR)
     LifecycleAnswer.Paused resumeLifecycles(@Body Whose whose) throws TierException {
         List<String> still = policies.lifecycles().resume(whose.owner(), whose.named());
-        return new LifecycleAnswer.Paused(policies.lifecycles().paused(), still);
+        return new LifecycleAnswer.Paused(policies.lifecycles().describePauses(), still);
     }
 
     @Get("/{policy}")
     @Needs(Role.VIEWER)
     PolicyAnswer show(@PathVariable String policy) {
-        return answer(inForce(policy),
+        return answer(requireActivePolicy(policy),
                 promises.compare(RequestNamespace.policy(policy)).map(BillAnswers::of).orElse(null));
     }
 
@@ -169,8 +169,8 @@ public class PolicyController {
     @Get("/{policy}/versions")
     @Needs(Role.VIEWER)
     List<PolicyAnswer.Version> versions(@PathVariable String policy) {
-        return LongStream.iterate(inForce(policy).number(), number -> number > 0, number -> number - 1)
-                .limit(MOST_VERSIONS).mapToObj(number -> records.find(RequestNamespace.policy(policy), number))
+        return LongStream.iterate(requireActivePolicy(policy).number(), number -> number > 0, number -> number - 1)
+                .limit(MAX_VERSIONS).mapToObj(number -> records.find(RequestNamespace.policy(policy), number))
                 .flatMap(Optional::stream)
                 .map(record -> new PolicyAnswer.Version(record.number(), record.registered(), record.text())).toList();
     }
@@ -179,7 +179,7 @@ public class PolicyController {
     @Get("/words")
     @Needs(Role.VIEWER)
     SortedSet<String> words() {
-        return ConditionLanguage.words();
+        return ConditionLanguage.knownNames();
     }
 
     /**
@@ -228,7 +228,7 @@ public class PolicyController {
     @Post("/{policy}/runs")
     @Needs(Role.AUTHOR)
     AskedAnswer run(@PathVariable String policy, @Body NewRun request) throws TierException {
-        PolicyScheduler.Asked asked = runs.ask(RequestNamespace.policy(policy), Parameter.instant(request.at()));
+        PolicyScheduler.RequestedRun asked = runs.requestRun(RequestNamespace.policy(policy), Parameter.instant(request.at()));
         String note = asked.behind().map(before -> "run " + before.number() + " of the policy is still running; run "
                 + asked.run().number() + " follows it").orElse(asked.joined()
                         ? "run " + asked.run().number() + " was already queued and covers this request"
@@ -250,13 +250,13 @@ public class PolicyController {
             throws ObjectStoreException, InterruptedException {
         PolicyRunRecord found = find(policy, run);
         boolean settled = moves.settle(found,
-                Duration.ofSeconds(Math.clamp(patience.seconds(), 0, LONGEST_WAIT_SECONDS)));
+                Duration.ofSeconds(Math.clamp(patience.seconds(), 0, MAX_WAIT_SECONDS)));
         Optional<PolicyVersion> version = policies.version(found.policy(), found.version());
         IntentCounts counts = version.isEmpty() || settled ? counts(found) : moves.lastCounts(found, version.get());
         List<String> waitsFor = new ArrayList<>();
         if (!settled || counts.byRule().values().stream().anyMatch(states -> states.containsKey(PLANNED))) {
             policies.newest(RequestNamespace.policy(policy))
-                    .ifPresent(newest -> waitsFor.addAll(times(newest.policy())));
+                    .ifPresent(newest -> waitsFor.addAll(describeDelays(newest.policy())));
         }
         if (!settled) {
             engine.alarms().stream().filter(alarm -> alarm.subject().startsWith("target "))
@@ -268,14 +268,14 @@ public class PolicyController {
     /**
      * Describes the windows and budgets that delay moves. Commands do not wait for them, since they may be days away.
      */
-    private List<String> times(Policy policy) {
+    private List<String> describeDelays(Policy policy) {
         List<String> times = new ArrayList<>();
         Instant now = clock.instant();
         if (!policy.window().isOpen(now)) {
-            times.add("its window, which opens at " + policy.window().opens(now));
+            times.add("its window, which opens at " + policy.window().nextOpenTime(now));
         }
         policy.rules().stream().map(Rule::then).filter(Rule.Action.Tier.class::isInstance)
-                .map(action -> ((Rule.Action.Tier) action).target()).distinct().flatMap(to -> engine.waits(to).stream())
+                .map(action -> ((Rule.Action.Tier) action).target()).distinct().flatMap(to -> engine.waitReason(to).stream())
                 .forEach(wait -> times.add(wait.reason() + wait.until().map(until -> " until " + until).orElse("")));
         return times;
     }
@@ -285,8 +285,8 @@ public class PolicyController {
         return version.isPresent() ? moves.counts(run, version.get()) : IntentCounts.NONE;
     }
 
-    private PolicyRecord inForce(String policy) {
-        return records.newest(RequestNamespace.policy(policy))
+    private PolicyRecord requireActivePolicy(String policy) {
+        return records.activeVersion(RequestNamespace.policy(policy))
                 .orElseThrow(() -> new HttpStatusException(HttpStatus.NOT_FOUND,
                         "no policy \"" + policy + "\" is in force; spillway policy list shows which are"));
     }
@@ -345,7 +345,7 @@ public class PolicyController {
                         .orElse(List.of()),
                 version.map(known -> known.policy().run().toString()).orElse(""),
                 version.map(known -> known.policy().window().toString()).orElse(""),
-                runs.next(record.policy()).orElse(null),
+                runs.nextRunTime(record.policy()).orElse(null),
                 runs.history(record.policy()).stream().findFirst()
                         .map(run -> answer(run, IntentCounts.NONE, null, List.of())).orElse(null),
                 record.text(), promise);
@@ -356,9 +356,9 @@ public class PolicyController {
         Scope scope = policy.applies();
         try {
             return Stream
-                    .concat(Stream.concat(policies.goingNowhere(policy).stream(),
-                            engine.spending().unpriced(policy).stream()),
-                            engine.unmatched(scope).stream()
+                    .concat(Stream.concat(policies.evacuationWarnings(policy).stream(),
+                            engine.spending().describeUnpriced(policy).stream()),
+                            engine.unmatchedPatterns(scope).stream()
                                     .map(glob -> "account " + scope.account() + " has no bucket " + glob
                                             + " yet; check both names, or create it later"))
                     .toList();

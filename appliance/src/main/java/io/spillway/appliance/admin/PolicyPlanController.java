@@ -40,7 +40,7 @@ import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
 import io.spillway.tier.plan.PolicyPlan.Amount;
 import io.spillway.tier.plan.PolicyPlan.Effect;
-import io.spillway.tier.plan.PolicyPlan.Found;
+import io.spillway.tier.plan.PolicyPlan.PlanResult;
 import io.spillway.tier.plan.PolicyPlan.RuleEffect;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.policy.BackgroundScans.State;
@@ -70,7 +70,7 @@ public class PolicyPlanController {
     @Needs(Role.AUTHOR)
     PlanAnswer plan(@Body Change change) throws TierException, ObjectStoreException {
         if (change.remove() != null && change.text() == null) {
-            return answer(plans.planEnd(RequestNamespace.policy(change.remove())));
+            return answer(plans.planRemoval(RequestNamespace.policy(change.remove())));
         }
         if (change.text() == null || change.remove() != null) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST,
@@ -131,11 +131,11 @@ public class PolicyPlanController {
             requireConsent(request, seen);
         }
         Optional<SitePair> site = pairs.flatMap(all -> all.find(RequestNamespace.current()));
-        Set<ContainerRef> replicated = site.map(SitePair::chosen).orElse(Set.of());
+        Set<ContainerRef> replicated = site.map(SitePair::selectedBuckets).orElse(Set.of());
         plans.apply(planned);
         if (site.isPresent()) {
             try {
-                site.get().chooseAgain(replicated);
+                site.get().reselectBuckets(replicated);
             } catch (IOException e) {
                 throw new TierException(
                         "the policy is in force, but the selection of replicated buckets could not be changed: "
@@ -162,7 +162,7 @@ public class PolicyPlanController {
     @Delete("/{plan}")
     @Needs(Role.AUTHOR)
     void forget(@PathVariable String plan) {
-        plans.forget(plan);
+        plans.cancel(plan);
     }
 
     /**
@@ -181,40 +181,40 @@ public class PolicyPlanController {
 
     private PlanAnswer answer(Planned planned) {
         Optional<PolicyVersion> next = planned.change().plan().to();
-        Optional<Found> found = planned.state() instanceof State.Done<Found>(Found done)
+        Optional<PlanResult> found = planned.state() instanceof State.Done<PlanResult>(PlanResult done)
                 ? Optional.of(done)
                 : Optional.empty();
-        String problem = planned.state() instanceof State.Failed<Found>(String reason) ? reason : null;
-        long looked = planned.state() instanceof State.Looking<Found>(long objects, var _)
+        String problem = planned.state() instanceof State.Failed<PlanResult>(String reason) ? reason : null;
+        long looked = planned.state() instanceof State.Running<PlanResult>(long objects, var _)
                 ? objects
-                : found.map(Found::objects).orElse(0L);
+                : found.map(PlanResult::objects).orElse(0L);
         String state = found.isPresent() ? "done" : problem != null ? "failed" : "running";
         var buckets = planned.change().basis().buckets();
         return new PlanAnswer(planned.id(), planned.change().policy(),
                 planned.change().plan().from().map(PolicyVersion::number).orElse(null),
                 next.map(PolicyVersion::number).orElse(null),
                 next.map(version -> version.policy().run()
-                        + (version.policy().applies().beside() ? ", and whenever its mark is crossed" : ""))
+                        + (version.policy().applies().capacityOverlay() ? ", and whenever its mark is crossed" : ""))
                         .orElse(null),
                 state, problem, looked,
                 buckets.gained(), buckets.lost(), buckets.kept(),
                 next.map(version -> version.policy().rules().stream()
                         .map(rule -> answer(rule, found)).toList())
                         .orElse(List.of()),
-                answer(found.map(Found::holdsEnding)), answer(found.map(Found::movesEnding)),
-                found.map(Found::examples).orElse(List.of()).stream().map(effect -> answer(planned, effect)).toList(),
+                answer(found.map(PlanResult::holdsEnding)), answer(found.map(PlanResult::movesEnding)),
+                found.map(PlanResult::examples).orElse(List.of()).stream().map(effect -> answer(planned, effect)).toList(),
                 found.stream().flatMap(done -> problems(done, next)).toList(), plans.warnings(planned),
-                found.flatMap(Found::bill).map(BillAnswers::finish).orElse(null),
-                found.flatMap(Found::bill).map(BillAnswers::caveats).orElse(List.of()).stream()
+                found.flatMap(PlanResult::bill).map(BillAnswers::finish).orElse(null),
+                found.flatMap(PlanResult::bill).map(BillAnswers::caveats).orElse(List.of()).stream()
                         .filter(caveat -> !caveat.figure().equals("cost")).toList());
     }
 
-    private Stream<String> problems(Found found, Optional<PolicyVersion> next) {
+    private Stream<String> problems(PlanResult found, Optional<PolicyVersion> next) {
         return Stream.concat(found.problems().stream(),
-                next.map(policies.limits()::unlockable).orElse(List.of()).stream());
+                next.map(policies.limits()::missingObjectLockWarnings).orElse(List.of()).stream());
     }
 
-    private PlanAnswer.RulePlan answer(Rule rule, Optional<Found> found) {
+    private PlanAnswer.RulePlan answer(Rule rule, Optional<PlanResult> found) {
         Optional<RuleEffect> effect = found.map(done -> done.rules().get(rule.name()));
         long due = effect.map(RuleEffect::now).map(Amount::bytes).orElse(0L);
         return new PlanAnswer.RulePlan(rule.name(), rule.then().toString(), answer(effect.map(RuleEffect::held)),

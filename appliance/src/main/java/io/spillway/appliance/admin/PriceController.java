@@ -79,7 +79,7 @@ public class PriceController {
 
     private PriceAnswer answer(String target) {
         return new PriceAnswer(target,
-                prices.of(target).map(tariff -> tariff.book().source() + ", " + tariff.book().date()).orElse(null),
+                prices.tariffOf(target).map(tariff -> tariff.book().source() + ", " + tariff.book().date()).orElse(null),
                 prices.entered().find(target).map(EnteredPrice::settings).orElse(Map.of()));
     }
 }

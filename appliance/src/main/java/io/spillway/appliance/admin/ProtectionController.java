@@ -101,7 +101,7 @@ class ProtectionController {
                     "\"after\" is not the \"next\" of a page with this prefix");
         }
         Candidates.ContainerEntry found = find(bucket).bucket();
-        rollbacks.requireReach(found.ref(), found.name(), moment);
+        rollbacks.requireHistoryCovers(found.ref(), found.name(), moment);
         History.Listing page = history.list(found.ref(), moment, folder, Objects.requireNonNullElse(after, ""));
         return new ProtectionAnswer.Listing(page.entries().stream().map(entry -> new ProtectionAnswer.Entry(entry.key(),
                 entry.version().map(version -> version.version().value()).orElse(null),

@@ -62,7 +62,7 @@ public class QuotaController {
     @Needs(Role.OPERATOR)
     AccountAnswer limitAccount(String name, @Body Map<String, String> limits) throws ObjectStoreException {
         try {
-            return answer(quotas.limit(RequestNamespace.account(name), changes(limits, "default")));
+            return answer(quotas.setLimits(RequestNamespace.account(name), changes(limits, "default")));
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.NOT_FOUND, e.getMessage());
         }
@@ -72,10 +72,10 @@ public class QuotaController {
     @Get("/usage")
     @Needs(Role.VIEWER)
     List<UsageAnswer> usage() {
-        Optional<Map<ContainerName, Map<String, Long>>> away = census.latest().map(Count::buckets);
+        Optional<Map<ContainerName, Map<String, Long>>> removalKeyword = census.latest().map(Count::buckets);
         return quotas.usages().stream()
                 .filter(bucket -> RequestNamespace.contains(bucket.account()))
-                .map(bucket -> answer(bucket, away.map(all -> all.getOrDefault(bucket.bucket(), Map.of())))).toList();
+                .map(bucket -> answer(bucket, removalKeyword.map(all -> all.getOrDefault(bucket.bucket(), Map.of())))).toList();
     }
 
     /** Recounts every bucket, corrects its usage, and returns the differences. */
@@ -104,10 +104,10 @@ public class QuotaController {
     }
 
     /** Parses quota changes. An empty value removes that quota. */
-    private static Map<Limit, Optional<Long>> changes(Map<String, String> limits, String away) {
+    private static Map<Limit, Optional<Long>> changes(Map<String, String> limits, String removalKeyword) {
         Map<Limit, Optional<Long>> changes = new EnumMap<>(Limit.class);
         limits.forEach((limit, most) -> changes.put(Parameter.read(QuotaController::limit, limit),
-                most.equals(away) ? Optional.empty() : Optional.of(Parameter.read(QuotaController::most, most))));
+                most.equals(removalKeyword) ? Optional.empty() : Optional.of(Parameter.read(QuotaController::parseLimitValue, most))));
         return changes;
     }
 
@@ -123,7 +123,7 @@ public class QuotaController {
     BucketAnswer limitBucket(String name, @Body Map<String, String> limits) throws ObjectStoreException {
         try {
             return answer(name,
-                    quotas.limit(RequestNamespace.bucket(name), changes(limits, "none")));
+                    quotas.setLimits(RequestNamespace.bucket(name), changes(limits, "none")));
         } catch (IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.BAD_REQUEST, e.getMessage());
         }
@@ -138,7 +138,7 @@ public class QuotaController {
         }
     }
 
-    private static long most(String text) {
+    private static long parseLimitValue(String text) {
         if (text.equals("none")) {
             return Long.MAX_VALUE;
         }
@@ -155,8 +155,8 @@ public class QuotaController {
     }
 
     private static Share share(AccountQuota quota, Limit limit) {
-        Long may = quota.may().get(limit);
-        return new Share(quota.holds().getOrDefault(limit, 0L), may == null || may == Long.MAX_VALUE ? null : may);
+        Long may = quota.limits().get(limit);
+        return new Share(quota.usage().getOrDefault(limit, 0L), may == null || may == Long.MAX_VALUE ? null : may);
     }
 
     private static BucketAnswer answer(String name, ContainerQuota quota) {

@@ -35,7 +35,7 @@ final class ReadOnlyFilter implements Ordered {
     @RequestFilter
     @Nullable
     HttpResponse<?> refuseChanges(HttpRequest<?> request) {
-        if (!view || request.getMethod() == HttpMethod.GET || PageAccess.decides(request)
+        if (!view || request.getMethod() == HttpMethod.GET || PageAccess.isDashboardRequest(request)
                 || ALLOWED.matcher(request.getPath()).matches()
                 || RouteAttributes.getRouteMatch(request)
                         .flatMap(route -> route.getAnnotationMetadata().enumValue(AccessFilter.Needs.class, Role.class))
@@ -43,7 +43,7 @@ final class ReadOnlyFilter implements Ordered {
             return null;
         }
         return HttpResponse.status(HttpStatus.CONFLICT)
-                .body(new ErrorAnswer(String.valueOf(ObjectStoreException.ReadOnly.view().getMessage())));
+                .body(new ErrorAnswer(String.valueOf(ObjectStoreException.ReadOnly.backupView().getMessage())));
     }
 
     /** Behind {@link AccessFilter}, so that strangers learn nothing. */

@@ -47,7 +47,7 @@ public class RecallController {
         ObjectKey key = Parameter.read(ObjectKey::new, wanted.key());
         Optional<Instant> stays = Parameter.stay(wanted.stays());
         var speed = RecallJobController.speed(wanted.speed());
-        Recalls.Whole whole = recalls.recallWhole(bucket, key, stays, UUID.randomUUID().toString(), speed);
+        Recalls.RecallOutcome whole = recalls.recallWithSegments(bucket, key, stays, UUID.randomUUID().toString(), speed);
         Answer answer = whole.answer();
         return new RecallAnswer(count(answer == Answer.LOCAL), count(answer == Answer.PLANNED),
                 count(answer == Answer.BUSY), count(answer == Answer.LOST), null,
@@ -55,7 +55,7 @@ public class RecallController {
     }
 
     private RecallAnswer page(ContainerName bucket, String prefix, Wanted wanted) throws ObjectStoreException {
-        List<ObjectKey> keys = recalls.page(bucket, prefix,
+        List<ObjectKey> keys = recalls.listKeys(bucket, prefix,
                 Optional.ofNullable(wanted.after()).map(key -> Parameter.read(ObjectKey::new, key)));
         // The first release, which had this form, recalled for good.
         Optional<Instant> stays = Parameter.stay(Objects.requireNonNullElse(wanted.stays(), RecallJobAnswer.FOREVER));
@@ -63,7 +63,7 @@ public class RecallController {
         List<Answer> answers = new ArrayList<>();
         for (ObjectKey key : keys) {
             try {
-                answers.add(recalls.recallWhole(bucket, key, stays, request, RecallJobController.speed(wanted.speed()))
+                answers.add(recalls.recallWithSegments(bucket, key, stays, request, RecallJobController.speed(wanted.speed()))
                         .answer());
             } catch (ObjectStoreException.NoSuchKey _) {
                 // Deleted since it was listed.
@@ -72,7 +72,7 @@ public class RecallController {
         return new RecallAnswer(Collections.frequency(answers, Answer.LOCAL),
                 Collections.frequency(answers, Answer.PLANNED),
                 Collections.frequency(answers, Answer.BUSY), Collections.frequency(answers, Answer.LOST),
-                keys.size() < Recalls.PAGE ? null : keys.getLast().value(), null);
+                keys.size() < Recalls.PAGE_SIZE ? null : keys.getLast().value(), null);
     }
 
     private static long count(boolean is) {

@@ -47,7 +47,7 @@ public class RecallJobController {
     @Post
     @Needs(Role.AUTHOR)
     RecallJobAnswer plan(@Body Wanted wanted) throws ObjectStoreException, JobRefusedException {
-        Instant stays = Parameter.stay(wanted.stays()).orElseGet(recalls::usualStay);
+        Instant stays = Parameter.stay(wanted.stays()).orElseGet(recalls::defaultPinnedUntil);
         Speed speed = speed(wanted.speed());
         RecallSelection selection = selection(wanted);
         return answer(recalls.jobs().plan(selection, stays, speed));

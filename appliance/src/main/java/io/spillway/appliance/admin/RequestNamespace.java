@@ -85,7 +85,7 @@ public final class RequestNamespace implements Ordered {
      * namespaces.
      */
     public static String policy(String name) {
-        if (BucketLifecycles.isOne(name)) {
+        if (BucketLifecycles.isLifecyclePolicy(name)) {
             return BucketLifecycles.NAME + ":" + qualify(name.substring(name.indexOf(':') + 1));
         }
         return name.equals(BucketLifecycles.NAME) ? name : qualify(name);

@@ -69,10 +69,10 @@ class RollbackController {
         Candidates.ContainerEntry bucket = found.bucket();
         Optional<Candidates.ContainerEntry> earlier = history.state(bucket.ref()).covers(to)
                 ? Optional.empty()
-                : jobs.deleted(bucket.name(), to);
+                : jobs.findDeletedBucket(bucket.name(), to);
         if (earlier.isPresent() && !found.deleted()) {
             throw new JobRefusedException(
-                    "at " + to + ", " + bucket.name().local() + " was another bucket, which has since been"
+                    "at " + to + ", " + bucket.name().localName() + " was another bucket, which has since been"
                             + " deleted; empty and delete the present one to free the name, then roll back again");
         }
         return answer(jobs.plan(new Rollback.Selection(earlier.orElse(bucket).ref(), bucket.name(), to, keys,
@@ -118,7 +118,7 @@ class RollbackController {
         } catch (ObjectStoreException _) {
             // The job itself says so if its bucket cannot be read.
         }
-        return new RollbackAnswer(job.id(), what.bucket().local(), what.moment(), what.prefix(), what.exact(),
+        return new RollbackAnswer(job.id(), what.bucket().localName(), what.moment(), what.prefix(), what.exact(),
                 what.deleted(),
                 byVersions, job.state().label(), job.problem().orElse(null), job.started().orElse(null),
                 keys(job.planned()),
@@ -126,12 +126,12 @@ class RollbackController {
     }
 
     private Optional<String> copyCost(Rollback job) throws ObjectStoreException {
-        var copied = new Tariff.Stock(job.planned().count(Action.COPY), job.planned().copiedBytes(), 0, 0,
+        var copied = new Tariff.StoredUsage(job.planned().count(Action.COPY), job.planned().copiedBytes(), 0, 0,
                 List.of(0.0, 0.0));
-        return remote.byTarget(job.selection().container()).keySet().stream()
+        return remote.usageByTarget(job.selection().container()).keySet().stream()
                 .flatMap(target -> policies.price(target).stream())
-                .max(Comparator.comparingDouble(price -> price.there().reading(copied, 1).amount()))
-                .map(price -> price.there().reading(copied, 1).text(price.currency()));
+                .max(Comparator.comparingDouble(price -> price.tariff().readCost(copied, 1).amount()))
+                .map(price -> price.tariff().readCost(copied, 1).format(price.currency()));
     }
 
     private static RollbackAnswer.Keys keys(Rollback.Tally tally) {

@@ -50,9 +50,9 @@ class ServiceController {
     @Needs(Role.VIEWER)
     ServicesAnswer services() {
         ClusterNode own = nodes.cluster();
-        Job.Progress looked = own.repair().counted().orElseGet(own.repair()::progress);
+        Job.Progress looked = own.repair().lastCompletedPass().orElseGet(own.repair()::progress);
         return new ServicesAnswer(own.conscience().nodeScores().stream()
-                .map(node -> new NodeService(node.node().toString(), node.writing(), node.reading(), node.why(),
+                .map(node -> new NodeService(node.node().toString(), node.writeScore(), node.readScore(), node.reason(),
                         mark(own.conscience(), node.node()), node.facts().location(), node.facts().tags()))
                 .sorted(Comparator.comparing(NodeService::node)).toList(),
                 own.conscience().scores().stream().map(volume -> volume(volume, own.conscience(), looked))
@@ -68,11 +68,11 @@ class ServiceController {
     private static VolumeService volume(VolumeScore volume, Conscience conscience, Job.Progress looked) {
         ChunkVolume of = volume.volume();
         return new VolumeService(of.id().toString(), of.node().toString(),
-                volume.node().folders().getOrDefault(of.id(), ""), volume.score(), volume.reading(),
-                volume.why(), mark(conscience, of.id()), List.copyOf(new TreeSet<>(volume.slots())),
+                volume.node().folders().getOrDefault(of.id(), ""), volume.score(), volume.readScore(),
+                volume.reason(), mark(conscience, of.id()), List.copyOf(new TreeSet<>(volume.slots())),
                 volume.status().totalBytes(),
                 volume.status().freeBytes(),
-                looked.ended().isPresent() ? looked.count(Repair.held(of.id())) : null);
+                looked.ended().isPresent() ? looked.count(Repair.volumeCounter(of.id())) : null);
     }
 
     /** Locks, drains or decommissions a node or volume, or declares a volume lost. */
@@ -93,15 +93,15 @@ class ServiceController {
             default -> throw refused("\"" + wish.mark() + "\" is none of locked, draining, decommissioned and lost");
         };
         // A lost volume may be known no more.
-        String id = mark instanceof Mark.Lost && isId(name) ? name : known(conscience, name);
+        String id = mark instanceof Mark.Lost && isId(name) ? name : resolveIdPrefix(conscience, name);
         boolean isNode = conscience.nodeScores().stream().anyMatch(node -> node.node().toString().equals(id));
         if (isNode && mark instanceof Mark.Lost) {
             throw refused(id + " is a node. Replace it with: spillway node replace " + id);
         }
         if (!(mark instanceof Mark.Locked)) {
-            requireOthers(conscience, id, isNode);
+            requireEnoughRemaining(conscience, id, isNode);
         }
-        own.mark(id, Optional.of(mark));
+        own.setMark(id, Optional.of(mark));
         return services();
     }
 
@@ -109,15 +109,15 @@ class ServiceController {
     @Delete("/{id}/mark")
     @Needs(Role.OPERATOR)
     ServicesAnswer unmark(@PathVariable("id") String name) throws ObjectStoreException {
-        String id = isId(name) ? name : known(nodes.cluster().conscience(), name);
+        String id = isId(name) ? name : resolveIdPrefix(nodes.cluster().conscience(), name);
         if (nodes.cluster().conscience().mark(id).isEmpty()) {
             throw refused(id + " is not locked, draining or declared lost; see \"spillway volume list\"");
         }
-        nodes.cluster().mark(id, Optional.empty());
+        nodes.cluster().setMark(id, Optional.empty());
         return services();
     }
 
-    private static String known(Conscience conscience, String name) {
+    private static String resolveIdPrefix(Conscience conscience, String name) {
         List<String> found = Stream.concat(conscience.nodeScores().stream().map(node -> node.node().toString()),
                 conscience.volumes().stream().map(volume -> volume.id().toString()))
                 .filter(id -> id.startsWith(name)).toList();
@@ -131,14 +131,14 @@ class ServiceController {
     }
 
     /** Fails unless enough nodes or volumes remain for new and drained data. */
-    private static void requireOthers(Conscience conscience, String id, boolean isNode) {
+    private static void requireEnoughRemaining(Conscience conscience, String id, boolean isNode) {
         long left = isNode
                 ? conscience.nodeScores().stream().map(node -> node.node().toString())
                         .filter(other -> !other.equals(id) && conscience.mark(other).isEmpty()).count()
                 : conscience.volumes().stream().filter(volume -> !volume.id().toString().equals(id)
                         && conscience.mark(volume.id()).isEmpty() && conscience.mark(volume.node()).isEmpty()).count();
         // From three nodes on, each object is on two.
-        int least = conscience.nodes() > 2 ? 2 : 1;
+        int least = conscience.nodeCount() > 2 ? 2 : 1;
         if (left < least) {
             throw refused("too few " + (isNode ? "nodes" : "volumes")
                     + " would be left for new objects and for what is on this one: "

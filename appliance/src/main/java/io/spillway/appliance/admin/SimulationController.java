@@ -22,9 +22,9 @@ import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.admin.BillAnswers.Stage;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.policy.bill.Bill;
-import io.spillway.policy.bill.Room;
-import io.spillway.policy.bill.Terms;
-import io.spillway.policy.bill.Terms.Growth;
+import io.spillway.policy.bill.DiskFullForecast;
+import io.spillway.policy.bill.BillingTerms;
+import io.spillway.policy.bill.BillingTerms.Growth;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.CostEstimates;
 import io.spillway.tiering.cost.price.BillRequest;
@@ -65,22 +65,22 @@ public class SimulationController {
     @Get("/outlook")
     @Needs(Role.VIEWER)
     BillAnswer outlook() throws TierException {
-        CostEstimates.Made made = bills.outlook();
+        CostEstimates.EstimateJob made = bills.outlook();
         if (!(made.state() instanceof State.Done<Bill>(Bill bill))) {
             return answer(made);
         }
-        Room room = bills.room(made, bill);
+        DiskFullForecast room = bills.capacityForecast(made, bill);
         return BillAnswers.of(new Stage(made.id(), "done", null, bill.objects()), bill, made.subject().terms(),
-                new BillAnswer.Room(room.weekly(), room.staying().orElse(null), room.moving().orElse(null)));
+                new BillAnswer.Room(room.weeklyIngestBytes(), room.fullWithoutMoves().orElse(null), room.fullWithMoves().orElse(null)));
     }
 
-    private static BillAnswer answer(CostEstimates.Made made) {
-        Bill nothing = Bill.joined(List.of());
-        Terms terms = made.subject().terms();
+    private static BillAnswer answer(CostEstimates.EstimateJob made) {
+        Bill nothing = Bill.combine(List.of());
+        BillingTerms terms = made.subject().terms();
         return switch (made.state()) {
             case State.Done<Bill>(Bill bill) ->
                 BillAnswers.of(new Stage(made.id(), "done", null, bill.objects()), bill, terms, null);
-            case State.Looking<Bill>(long objects, Optional<Bill> estimate) ->
+            case State.Running<Bill>(long objects, Optional<Bill> estimate) ->
                 BillAnswers.of(new Stage(made.id(), "running", null, objects), estimate.orElse(nothing), terms, null);
             case State.Failed<Bill>(String reason) ->
                 BillAnswers.of(new Stage(made.id(), "failed", reason, 0), nothing, terms, null);
@@ -91,7 +91,7 @@ public class SimulationController {
     @Delete("/simulations/{simulation}")
     @Needs(Role.AUTHOR)
     void forget(@PathVariable String simulation) {
-        bills.forget(simulation);
+        bills.cancel(simulation);
     }
 
     /**
@@ -104,11 +104,11 @@ public class SimulationController {
     record Question(@Nullable String text, @Nullable Map<String, String> targets, @Nullable String staying,
             @Nullable Double readRate, @Nullable Double growth, @Nullable String until, @Nullable String prices,
             @Nullable Double speed) {
-        private static final int MOST_TARGETS = 100;
+        private static final int MAX_TARGETS = 100;
 
         BillRequest request() {
-            if (targets != null && targets.size() > MOST_TARGETS) {
-                throw new HttpStatusException(HttpStatus.BAD_REQUEST, "give at most " + MOST_TARGETS + " targets");
+            if (targets != null && targets.size() > MAX_TARGETS) {
+                throw new HttpStatusException(HttpStatus.BAD_REQUEST, "give at most " + MAX_TARGETS + " targets");
             }
             double more = share("growth", growth);
             Map<String, String> places = new HashMap<>();

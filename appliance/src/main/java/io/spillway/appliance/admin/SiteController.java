@@ -69,7 +69,7 @@ public class SiteController {
     @Post("/v1/site/invitations")
     @Needs(Role.OPERATOR)
     InvitationAnswer invite(@Body Invitation invitation) throws TierException {
-        return new InvitationAnswer(done(site -> site.invite(Optional.ofNullable(invitation.token()))));
+        return new InvitationAnswer(withPair(site -> site.invite(Optional.ofNullable(invitation.token()))));
     }
 
     /** Pairs with a secondary site that has issued an invitation. */
@@ -81,7 +81,7 @@ public class SiteController {
         String token = Parameter.read(text -> text, site.token());
         String self = Parameter.read(SiteController::name, Optional.ofNullable(site.self()).orElse("primary"));
         List<String> patterns = patterns("--buckets", site.patterns());
-        done(pair -> pair.add(name, endpoints, token, self, patterns));
+        withPair(pair -> pair.add(name, endpoints, token, self, patterns));
         if (Boolean.TRUE.equals(site.shareCredentials())) {
             try {
                 pair().orElseThrow().shareCredentials(true);
@@ -132,14 +132,14 @@ public class SiteController {
                     "give either patterns, which replaces the selection, or add, which extends it");
         }
         if (buckets.patterns() == null) {
-            done(pair -> {
+            withPair(pair -> {
                 Site now = pair.site().orElseThrow(() -> new IllegalStateException("there is no other site"));
                 return pair.replicate(Stream.concat(now.buckets().stream(), added.stream()).distinct().toList(),
                         buckets.strict() == null ? now.strict() : strict, again);
             });
         } else {
             List<String> patterns = patterns("--buckets", buckets.patterns());
-            done(pair -> pair.replicate(patterns, strict, again));
+            withPair(pair -> pair.replicate(patterns, strict, again));
         }
         return status();
     }
@@ -150,15 +150,15 @@ public class SiteController {
     EndingAnswer check(@Body Replicated buckets) throws TierException {
         List<String> _ = patterns("--strict", buckets.strict());
         List<String> patterns = patterns("--buckets", buckets.patterns());
-        return new EndingAnswer(done(pair -> pair.ending(patterns)));
+        return new EndingAnswer(withPair(pair -> pair.bucketsDroppedBy(patterns)));
     }
 
     /** Excludes buckets from replication, overriding patterns and policies. Their site replicas remain. */
     @Post("/v1/site/buckets/end")
     @Needs(Role.OPERATOR)
     SiteAnswer end(@Body Ended ended) throws TierException {
-        done(pair -> {
-            pair.end(Optional.ofNullable(ended.buckets()).orElse(List.of()).stream().map(RequestNamespace::qualify)
+        withPair(pair -> {
+            pair.stopReplicating(Optional.ofNullable(ended.buckets()).orElse(List.of()).stream().map(RequestNamespace::qualify)
                     .toList());
             return true;
         });
@@ -176,7 +176,7 @@ public class SiteController {
     @Needs(Role.OPERATOR)
     SiteAnswer move(@Body Address address) throws TierException {
         List<URI> endpoints = Parameter.read(SiteController::endpoints, address.endpoint());
-        done(pair -> pair.move(endpoints));
+        withPair(pair -> pair.setEndpoints(endpoints));
         return status();
     }
 
@@ -184,7 +184,7 @@ public class SiteController {
     @Post("/v1/site/promotions")
     @Needs(Role.OPERATOR)
     SiteAnswer promote(@Body Promotion promotion) throws TierException {
-        done(pair -> pair.promote(Boolean.TRUE.equals(promotion.lost())));
+        withPair(pair -> pair.promote(Boolean.TRUE.equals(promotion.lost())));
         return status();
     }
 
@@ -192,22 +192,22 @@ public class SiteController {
     @Post("/v1/site/proofs")
     @Needs(Role.OPERATOR)
     ProofAnswer verify() throws TierException {
-        return answer(done(SitePair::verify));
+        return answer(withPair(SitePair::verify));
     }
 
     /** Fails back to this site once both are verified as equal, and returns the report. */
     @Post("/v1/site/fail-backs")
     @Needs(Role.OPERATOR)
     ProofAnswer failBack() throws TierException {
-        return answer(done(SitePair::failBack));
+        return answer(withPair(SitePair::failBack));
     }
 
     private ProofAnswer answer(VerificationReport proof) {
-        ProofAnswer certificate = new ProofAnswer(proof.at(), proof.site(), proof.equal(), ProofAnswer.COMPARED,
+        ProofAnswer report = new ProofAnswer(proof.at(), proof.site(), proof.equal(), ProofAnswer.COMPARED,
                 proof.buckets().stream().map(bucket -> new ProvenAnswer(bucket.name(), bucket.position(),
                         bucket.slots(), bucket.bytes(), bucket.mended(), bucket.late())).toList());
-        history.in(RequestNamespace.current()).keep(certificate);
-        return certificate;
+        history.in(RequestNamespace.current()).saveReport(report);
+        return report;
     }
 
     /** Returns the lag history and recent reports. */
@@ -221,22 +221,22 @@ public class SiteController {
     @Post("/v1/site/drills")
     @Needs(Role.OPERATOR)
     DrillAnswer drill() throws TierException {
-        DrillReport drill = done(SitePair::drill);
-        DrillAnswer certificate = new DrillAnswer(drill.at(), drill.holds(), drill.complete(),
+        DrillReport drill = withPair(SitePair::drill);
+        DrillAnswer report = new DrillAnswer(drill.at(), drill.passed(), drill.complete(),
                 drill.took().toMillis(), drill.keys(),
                 drill.buckets().stream().map(bucket -> new DrilledAnswer(bucket.name(), bucket.tried(), bucket.read(),
                         bucket.bytes(), bucket.problems())).toList(),
                 drill.problems().orElse(List.of()));
-        history.in(RequestNamespace.current()).keep(certificate);
-        return certificate;
+        history.in(RequestNamespace.current()).saveReport(report);
+        return report;
     }
 
     /** Unpairs the sites. Each keeps its data and accepts writes. */
     @Delete("/v1/site")
     @Needs(Role.OPERATOR)
     void remove() throws TierException {
-        done(pair -> {
-            pair.remove();
+        withPair(pair -> {
+            pair.unpair();
             return true;
         });
     }
@@ -261,7 +261,7 @@ public class SiteController {
                 "this server cannot work with a second site; ask one that \"spillway serve\" has started");
     }
 
-    private <T> T done(Work<T> work) throws TierException {
+    private <T> T withPair(Work<T> work) throws TierException {
         try {
             return work.on(pair().orElseThrow(SiteController::withoutSites));
         } catch (IOException | IllegalStateException e) {

@@ -19,7 +19,7 @@ import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteHistoryAnswer;
 import io.spillway.admin.SiteHistoryAnswer.LagAnswer;
 import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.ReplicatedFile;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.replication.SitePair;
@@ -28,10 +28,10 @@ import io.spillway.replication.status.ReplicationLag;
 
 /** Stores a day of replication lag, and the reports of verifications and drills. */
 public final class SiteHistory {
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
     /** A chart can show this many points. Beyond it, adjacent points merge until each covers several minutes. */
-    private static final int POINTS = 360;
-    private static final Duration LONGEST = Duration.ofMinutes(5);
+    private static final int MAX_POINTS = 360;
+    private static final Duration MAX_RESOLUTION = Duration.ofMinutes(5);
     /** A site that was never in sync reports a lag since 1970, which is not charted. */
     private static final Duration NEVER_COMPLETE = Duration.ofDays(3650);
 
@@ -39,26 +39,26 @@ public final class SiteHistory {
     private static final Duration SAVE_EVERY = Duration.ofMinutes(1);
 
     private final ReplicatedFile savedLag;
-    private final Certificates<ProofAnswer> proofs;
-    private final Certificates<DrillAnswer> drills;
+    private final SiteReportLog<ProofAnswer> proofs;
+    private final SiteReportLog<DrillAnswer> drills;
     private final InstantSource clock;
     private final Function<NamespaceName, SiteHistory> opener;
     private final Map<NamespaceName, SiteHistory> others = new ConcurrentHashMap<>();
     private List<LagAnswer> lag = new ArrayList<>();
-    private Duration each = LOOK;
+    private Duration resolution = SAMPLE_INTERVAL;
     private Instant saved = Instant.EPOCH;
 
     /** @param folder gets a copy of the reports */
-    public SiteHistory(KeptTexts texts, Path folder, InstantSource clock) {
+    public SiteHistory(StateStore texts, Path folder, InstantSource clock) {
         this(texts, folder, clock, NamespaceName.DEFAULT);
     }
 
-    private SiteHistory(KeptTexts texts, Path folder, InstantSource clock, NamespaceName namespace) {
+    private SiteHistory(StateStore texts, Path folder, InstantSource clock, NamespaceName namespace) {
         this.opener = other -> new SiteHistory(texts, folder, clock, other);
-        this.proofs = new Certificates<>(texts, folder.resolve(namespace.qualify("site-certificates.jsonl")),
+        this.proofs = new SiteReportLog<>(texts, folder.resolve(namespace.qualify("site-certificates.jsonl")),
                 ProofAnswer.class,
                 proof -> proof.buckets().size());
-        this.drills = new Certificates<>(texts, folder.resolve(namespace.qualify("site-drills.jsonl")),
+        this.drills = new SiteReportLog<>(texts, folder.resolve(namespace.qualify("site-drills.jsonl")),
                 DrillAnswer.class,
                 drill -> drill.buckets().size());
         this.clock = clock;
@@ -72,7 +72,7 @@ public final class SiteHistory {
 
     /** Samples the replication lag until the returned task is closed. */
     public PeriodicTask watch(SitePairs pairs) {
-        return PeriodicTask.of("lag-history", LOOK, () -> {
+        return PeriodicTask.of("lag-history", SAMPLE_INTERVAL, () -> {
             Map<NamespaceName, SitePair> running = pairs.running();
             others.keySet().retainAll(running.keySet());
             for (Map.Entry<NamespaceName, SitePair> pair : running.entrySet()) {
@@ -88,7 +88,7 @@ public final class SiteHistory {
             saved = clock.instant();
             load();
         }
-        note(now);
+        recordLag(now);
         if (now.isEmpty()) {
             saved = Instant.EPOCH;
             if (sampling && !paired) {
@@ -102,12 +102,12 @@ public final class SiteHistory {
 
     private synchronized String lagText() {
         return lag.stream().map(point -> point.at() + " " + point.behindMillis() + " " + point.late())
-                .collect(Collectors.joining("\n", each + "\n", ""));
+                .collect(Collectors.joining("\n", resolution + "\n", ""));
     }
 
     private synchronized void load() throws IOException {
         try (BufferedReader lines = savedLag.read()) {
-            each = Optional.ofNullable(lines.readLine()).map(Duration::parse).orElse(LOOK);
+            resolution = Optional.ofNullable(lines.readLine()).map(Duration::parse).orElse(SAMPLE_INTERVAL);
             lines.lines().map(line -> line.split(" ")).forEach(fields -> lag
                     .add(new LagAnswer(Instant.parse(fields[0]), Long.parseLong(fields[1]),
                             Long.parseLong(fields[2]))));
@@ -115,25 +115,25 @@ public final class SiteHistory {
     }
 
     /** @param now empty if there is no other site; then nothing is left of the former one */
-    synchronized void note(Optional<ReplicationLag> now) {
+    synchronized void recordLag(Optional<ReplicationLag> now) {
         if (now.isEmpty()) {
             lag.clear();
-            each = LOOK;
+            resolution = SAMPLE_INTERVAL;
             return;
         }
         if (now.get().behind().compareTo(NEVER_COMPLETE) > 0) {
             return;
         }
         LagAnswer point = new LagAnswer(clock.instant(), now.get().behind().toMillis(), now.get().late());
-        if (!lag.isEmpty() && lag.getLast().at().plus(each).isAfter(point.at())) {
+        if (!lag.isEmpty() && lag.getLast().at().plus(resolution).isAfter(point.at())) {
             lag.add(worst(lag.removeLast(), point));
         } else {
             lag.add(point);
         }
-        if (lag.size() > POINTS && each.compareTo(LONGEST) >= 0) {
+        if (lag.size() > MAX_POINTS && resolution.compareTo(MAX_RESOLUTION) >= 0) {
             lag.removeFirst();
-        } else if (lag.size() > POINTS) {
-            each = each.multipliedBy(2);
+        } else if (lag.size() > MAX_POINTS) {
+            resolution = resolution.multipliedBy(2);
             List<LagAnswer> fewer = new ArrayList<>();
             for (int i = 0; i < lag.size(); i += 2) {
                 fewer.add(i + 1 < lag.size() ? worst(lag.get(i), lag.get(i + 1)) : lag.get(i));
@@ -147,15 +147,15 @@ public final class SiteHistory {
                 Math.max(first.late(), second.late()));
     }
 
-    void keep(ProofAnswer proof) {
-        proofs.keep(proof);
+    void saveReport(ProofAnswer proof) {
+        proofs.add(proof);
     }
 
-    void keep(DrillAnswer drill) {
-        drills.keep(drill);
+    void saveReport(DrillAnswer drill) {
+        drills.add(drill);
     }
 
     synchronized SiteHistoryAnswer answer() {
-        return new SiteHistoryAnswer(List.copyOf(lag), proofs.all(), drills.all());
+        return new SiteHistoryAnswer(List.copyOf(lag), proofs.list(), drills.list());
     }
 }

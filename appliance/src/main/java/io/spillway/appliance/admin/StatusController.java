@@ -19,7 +19,7 @@ import io.spillway.admin.StatusAnswer.Account;
 import io.spillway.admin.StatusAnswer.Target;
 import io.spillway.admin.StatusAnswer.Volume;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.appliance.protect.ProtectionSurvey;
 import io.spillway.cluster.api.account.AccountUsage;
@@ -48,7 +48,7 @@ import io.spillway.tiering.target.admin.TargetAdministration;
 @ExecuteOn(TaskExecutors.BLOCKING)
 public class StatusController {
     private final ClusterView view;
-    private final Facts facts;
+    private final NodeDescription facts;
     private final TieringEngine engine;
     private final TargetAdministration targets;
     private final MeteredTransitions moves;
@@ -60,7 +60,7 @@ public class StatusController {
     private final Namespaces namespaces;
     private final ProtectionSurvey protection;
 
-    StatusController(ClusterView view, Facts facts, TieringEngine engine, TargetAdministration targets,
+    StatusController(ClusterView view, NodeDescription facts, TieringEngine engine, TargetAdministration targets,
             MeteredTransitions moves, TierStatistics census, BackupScheduler backups, AccountKeys keys,
             PolicyRegistry policies, Optional<Namespaces> namespaces, ProtectionSurvey protection, Clock clock) {
         this.protection = protection;
@@ -89,7 +89,7 @@ public class StatusController {
                 .orElse(0L);
         long away = count.stream().flatMap(counted -> counted.targets().entrySet().stream())
                 .filter(target -> RequestNamespace.contains(target.getKey())).map(Map.Entry::getValue)
-                .mapToLong(TierStatistics.InTarget::bytesOnlyThere).sum();
+                .mapToLong(TierStatistics.TargetTotals::bytesOnlyThere).sum();
         List<AccountUsage> accounts = status.accounts().stream()
                 .filter(usage -> RequestNamespace.contains(usage.account())).toList();
         long all = accounts.stream().mapToLong(AccountUsage::bytes).sum();
@@ -108,8 +108,8 @@ public class StatusController {
                 targets.list().stream()
                         .filter(target -> RequestNamespace.contains(target.record().name()))
                         .map(target -> target(target, count, today, alarms)).toList(),
-                count.map(counted -> counted.of(MeteredTransitions.HERE).moving()).orElse(0L),
-                today.getOrDefault(MeteredTransitions.HERE, Moves.NONE).recalled(),
+                count.map(counted -> counted.of(MeteredTransitions.RECALLS_KEY).moving()).orElse(0L),
+                today.getOrDefault(MeteredTransitions.RECALLS_KEY, Moves.NONE).recalled(),
                 status.tolerance()
                         .map(now -> new RedundancyAnswer(now.volumes(), now.nodes(), now.objectBytes(),
                                 now.storedBytes(), now.degraded(), now.misplaced()))
@@ -130,31 +130,31 @@ public class StatusController {
                 notice.severity().toString(), notice.effect(), notice.remedy(), notice.cause(), notice.link());
     }
 
-    static String silent(Instant since) {
+    static String describeOutage(Instant since) {
         return "does not answer since " + since.truncatedTo(ChronoUnit.SECONDS);
     }
 
-    private Target target(TargetAdministration.Described target, Optional<TierStatistics.Count> count,
+    private Target target(TargetAdministration.TargetDescription target, Optional<TierStatistics.Count> count,
             Map<String, Moves> today,
             List<AlarmNotice> alarms) {
         String name = target.record().name();
-        BackupSchedule.Turn backup = backups.turn(name);
-        TierStatistics.InTarget there = count.map(counted -> counted.of(name)).orElse(TierStatistics.InTarget.NONE);
-        Moves moved = MeteredTransitions.in(today, name);
+        BackupSchedule.BackupTimes backup = backups.backupTimes(name);
+        TierStatistics.TargetTotals there = count.map(counted -> counted.of(name)).orElse(TierStatistics.TargetTotals.NONE);
+        Moves moved = MeteredTransitions.totalFor(today, name);
         boolean alarmed = alarms.stream().anyMatch(notice -> notice.alarm().subject().equals("target " + name));
         return new Target(name, there.objects(), there.bytes(), there.bytesOnlyThere(), moved.moved(), moved.bytes(),
                 moved.givenUp(),
                 there.moving(), there.releasing(), alarmed
                         ? "alarm"
-                        : engine.watch().silentSince(name).map(StatusController::silent)
-                                .or(() -> target.emptied().map(_ -> "being emptied"))
+                        : engine.watch().unresponsiveSince(name).map(StatusController::describeOutage)
+                                .or(() -> target.evacuationText().map(_ -> "being emptied"))
                                 .orElse(target.readOnly() ? "read only" : "in service"),
                 target.owner(),
                 // Ignore backups dated in the future by a wrong clock; the next backup follows soon.
                 backup.last().filter(at -> !at.isAfter(clock.instant()))
                         .or(() -> there.backup().filter(at -> !at.isAfter(clock.instant()))).orElse(null),
                 backup.next(), there.shredded(), there.deadBytes(),
-                target.rest().map(Targets.Rest::until).orElse(null), backups.lastCheck(name).orElse(null),
+                target.rest().map(Targets.MovePause::until).orElse(null), backups.lastCheck(name).orElse(null),
                 windowOpens(name).orElse(null));
     }
 
@@ -162,6 +162,6 @@ public class StatusController {
         Instant now = clock.instant();
         return policies.inForce().stream().map(PolicyVersion::policy)
                 .filter(policy -> policy.targets().anyMatch(target::equals))
-                .map(policy -> policy.window().opens(now)).filter(now::isBefore).min(Comparator.naturalOrder());
+                .map(policy -> policy.window().nextOpenTime(now)).filter(now::isBefore).min(Comparator.naturalOrder());
     }
 }

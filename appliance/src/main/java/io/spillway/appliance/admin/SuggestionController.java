@@ -57,11 +57,11 @@ public class SuggestionController {
                         : "no target " + target + " takes objects; choose one of " + String.join(", ", targets)));
         return switch (insights.of(new Insights.Selection(RequestNamespace.current(), Optional.of(entry.name())))) {
             case State.Done<Report>(Report report) -> answer("done", entry, to, report);
-            case State.Looking<Report>(long _, Optional<Report> previous) when previous
+            case State.Running<Report>(long _, Optional<Report> previous) when previous
                     .filter(SuggestionController::isUsable).isPresent() ->
                 answer("running", entry, to, previous.get());
-            case State.Looking<Report> scan ->
-                new SuggestionAnswer("running", scan.objects(), entry.name().local(), to, List.of(), 0, List.of());
+            case State.Running<Report> scan ->
+                new SuggestionAnswer("running", scan.objects(), entry.name().localName(), to, List.of(), 0, List.of());
             case State.Failed<Report>(String reason) -> throw new TierException("the scan failed: " + reason);
         };
     }
@@ -75,17 +75,17 @@ public class SuggestionController {
         Amount total = report.histograms().getFirst().total();
         if (!isUsable(report)) {
             throw new TierException(report.problems().stream().findFirst()
-                    .orElse("bucket " + bucket.name().local()
+                    .orElse("bucket " + bucket.name().localName()
                             + " holds no data to judge by; upload or import some first"));
         }
-        var suggestions = Suggestions.of(report, unusedName(bucket.name().local()), bucket, target,
+        var suggestions = Suggestions.of(report, unusedName(bucket.name().localName()), bucket, target,
                 policies.isArchive(RequestNamespace.qualify(target)));
         List<String> reasons = new ArrayList<>(suggestions.reasons());
         policies.governing(bucket.account().value(), bucket.name().value())
                 .ifPresent(own -> reasons.add("The bucket already has policy "
                         + NamespaceName.local(own.policy().name())
                         + ", and can have only one: copy the rules into it. The bills ignore its rules."));
-        return new SuggestionAnswer(state, total.objects(), bucket.name().local(), target, reasons,
+        return new SuggestionAnswer(state, total.objects(), bucket.name().localName(), target, reasons,
                 suggestions.readRate(),
                 suggestions.alternatives().stream().map(one -> new SuggestionAnswer.Alternative(one.name(),
                         one.condition(), one.bytes(), one.text(), null)).toList());

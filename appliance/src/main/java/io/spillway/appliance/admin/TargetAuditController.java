@@ -48,7 +48,7 @@ public class TargetAuditController {
     @Needs(Role.OPERATOR)
     TargetAuditAnswer begin(@Body NewAudit audit) throws TierException, ObjectStoreException {
         String target = RequestNamespace.qualify(audit.target());
-        return answer(engine.auditor().ask(target).orElseThrow(() -> new TierException(
+        return answer(engine.auditor().requestAudit(target).orElseThrow(() -> new TierException(
                 TargetRecords.members(target).size() > 1
                         ? target + " is a pair of targets; each has an audit of its own, so name one of them"
                         : "there is no target \"" + target + "\" that is in service here; spillway target list shows why. A read-only target belongs to another site: audit it there")));

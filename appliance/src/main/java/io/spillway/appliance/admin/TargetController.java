@@ -49,7 +49,7 @@ import io.spillway.tiering.target.OpenTargets;
 import io.spillway.tiering.target.TargetBudget;
 import io.spillway.tiering.target.TargetRequest;
 import io.spillway.tiering.target.admin.TargetAdministration;
-import io.spillway.tiering.target.admin.TargetAdministration.Described;
+import io.spillway.tiering.target.admin.TargetAdministration.TargetDescription;
 import io.spillway.tiering.target.admin.TargetForks;
 import io.spillway.tiering.target.admin.TargetReferences;
 
@@ -100,7 +100,7 @@ public class TargetController {
     @Post("/paces")
     @Needs(Role.OPERATOR)
     TargetAnswer pace(@Body NewPace pace) throws TierException {
-        return answer(targets.pace(RequestNamespace.qualify(pace.name() == null ? "" : pace.name()), pace.given()));
+        return answer(targets.setRateLimit(RequestNamespace.qualify(pace.name() == null ? "" : pace.name()), pace.given()));
     }
 
     /** Changes whose S3 lifecycle rules may move objects to a target; the operator's policies always may. */
@@ -125,9 +125,9 @@ public class TargetController {
 
         TargetForks.Takeover takeover = forks.takeOver(target.given());
         for (String name : takeover.outdated() ? takeover.taken() : List.<String>of()) {
-            engine.doubtPacks(name);
+            engine.markPacksSuspect(name);
         }
-        engine.lookAtTargets();
+        engine.checkTargets();
         for (String name : takeover.taken()) {
             backups.begin(name);
         }
@@ -142,8 +142,8 @@ public class TargetController {
             throw new TierException("a separate appliance cannot share the original's second site; first run here:"
                     + " spillway site remove");
         }
-        List<Described> detached = forks.detach(RequestNamespace.current());
-        engine.lookAtTargets();
+        List<TargetDescription> detached = forks.detach(RequestNamespace.current());
+        engine.checkTargets();
         return detached.stream().map(this::answer).toList();
     }
 
@@ -163,7 +163,7 @@ public class TargetController {
     void deleteBranch(@PathVariable String name, @PathVariable String branch) throws TierException {
         String target = RequestNamespace.qualify(name);
         forks.deleteBranch(target, branch,
-                targets.find(target).flatMap(_ -> backups.turn(target).last()).orElse(Instant.EPOCH));
+                targets.find(target).flatMap(_ -> backups.backupTimes(target).last()).orElse(Instant.EPOCH));
     }
 
     /** Removes an unused target, or reports what still uses it. A {@code lost} target may still hold garbage. */
@@ -178,15 +178,15 @@ public class TargetController {
         }
         prices.entered().delete(RequestNamespace.qualify(name));
         // The target check clears the removed target's alarms.
-        engine.lookAtTargetsSoon();
-        policies.lookAtEmptied(engine.alarmBook());
+        engine.scheduleTargetCheck();
+        policies.updateEvacuationAlarms(engine.alarmBook());
     }
 
     /** Buckets that have objects under compliance retention in a target which does not lock them. */
     @Get("/retention-gaps")
     @Needs(Role.VIEWER)
     List<RetentionGapAnswer> retentionGaps() throws ObjectStoreException {
-        return engine.retention().gaps().standing().stream()
+        return engine.retention().gaps().currentGaps().stream()
                 .filter(gap -> RequestNamespace.contains(gap.target()))
                 .map(gap -> new RetentionGapAnswer(gap.bucket(), gap.target(), gap.what(), gap.remedy())).toList();
     }
@@ -195,7 +195,7 @@ public class TargetController {
     @Get("/{name}/garbage")
     @Needs(Role.VIEWER)
     TargetGarbage garbage(@PathVariable String name) throws TierException, ObjectStoreException {
-        TargetReferences.Left left = targets.left(RequestNamespace.qualify(name));
+        TargetReferences.PendingGarbage left = targets.pendingGarbage(RequestNamespace.qualify(name));
         return new TargetGarbage(left.objects(), left.bytes());
     }
 
@@ -206,12 +206,12 @@ public class TargetController {
                 : accounts.stream().map(RequestNamespace::qualify).map(NamespaceName::local).toList();
     }
 
-    private TargetAnswer answer(Described target) {
+    private TargetAnswer answer(TargetDescription target) {
         return answer(target, Optional.empty());
     }
 
-    private TargetAnswer answer(Described target, Optional<String> recoveryKey) {
-        Optional<OpenTargets.Use> use = targets.useInCluster(target.record().name());
+    private TargetAnswer answer(TargetDescription target, Optional<String> recoveryKey) {
+        Optional<OpenTargets.Use> use = targets.clusterUsage(target.record().name());
         CloudUsage usage = use.map(OpenTargets.Use::calls).orElse(new CloudUsage(Map.of()));
         Compression.Sent sent = use.map(OpenTargets.Use::sent).orElse(new Compression.Sent(0, 0));
         String subject = "target " + target.record().name();
@@ -219,14 +219,14 @@ public class TargetController {
                 .map(Alarm::message).findFirst();
         return new TargetAnswer(target.record().name(), target.record().kind(), target.where(), target.shownClass(),
                 target.record().fingerprint(), target.record().ownerEpoch(), target.owner(),
-                alarm.or(() -> engine.watch().silentSince(target.record().name()).map(StatusController::silent))
-                        .or(target::emptied).orElse(target.readOnly() ? "read only" : "in service"),
+                alarm.or(() -> engine.watch().unresponsiveSince(target.record().name()).map(StatusController::describeOutage))
+                        .or(target::evacuationText).orElse(target.readOnly() ? "read only" : "in service"),
                 target.layout(),
                 target.packs().bytes(), target.packs().objects(),
                 target.encryption().toString(), target.compression(), target.accounts(),
                 recoveryKey.orElse(null),
-                target.pace().orElse(null), target.budget().stream().map(TargetBudget.Standing::text).toList(),
-                target.rest().map(Targets.Rest::until).orElse(null),
+                target.rateLimit().orElse(null), target.budget().stream().map(TargetBudget.BudgetStatus::text).toList(),
+                target.rest().map(Targets.MovePause::until).orElse(null),
                 usage.calls().values().stream().mapToLong(CloudUsage.Calls::made).sum(),
                 usage.calls().values().stream().mapToLong(CloudUsage.Calls::failed).sum(),
                 usage.of(CloudOperation.PUT).bytes(), usage.of(CloudOperation.OPEN).bytes(), sent.before(),

@@ -30,7 +30,7 @@ import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.target.LineSpeeds;
 import io.spillway.tiering.target.admin.TargetAdministration;
-import io.spillway.tiering.target.admin.TargetAdministration.Described;
+import io.spillway.tiering.target.admin.TargetAdministration.TargetDescription;
 import io.spillway.tiering.target.admin.TargetProbes;
 import io.spillway.tiering.target.admin.TargetProbes.Probe;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +88,7 @@ public class TargetProbeController {
         }
         ProbeReport report = reportOf(probe);
         return new ProbeAnswer(probe.id(), probe.target(), true,
-                targets.find(probe.target()).map(Described::owner).orElse(""), report.usable(),
+                targets.find(probe.target()).map(TargetDescription::owner).orElse(""), report.usable(),
                 report.steps().stream().map(step -> answer(step, safe)).toList(),
                 report.abilities().stream().map(ability -> new Ability(ability.name(), ability.value())).toList(),
                 report.findings().stream()
@@ -123,7 +123,7 @@ public class TargetProbeController {
     /** Services repeat key ids, and sometimes more, in their errors, and a report is meant to be passed on. */
     private static final class Redaction {
         /** A shorter value would be found inside ordinary words. */
-        private static final int SHORTEST = 6;
+        private static final int MIN_SECRET_LENGTH = 6;
         /** Matches the key ID of credentials that the AWS SDK found by itself. */
         private static final String AWS_KEY_ID = "A[KS]IA[A-Z0-9]{16}";
         private static final String MARK = "[redacted]";
@@ -133,7 +133,7 @@ public class TargetProbeController {
         static UnaryOperator<String> of(TargetRecord target) {
             List<String> secrets = target.credentials().entrySet().stream()
                     .filter(one -> !one.getKey().equals("region"))
-                    .map(one -> one.getValue().reveal()).filter(secret -> secret.length() >= SHORTEST)
+                    .map(one -> one.getValue().reveal()).filter(secret -> secret.length() >= MIN_SECRET_LENGTH)
                     .sorted(Comparator.comparingInt(String::length).reversed()).toList();
             return text -> secrets.stream().reduce(text, (rest, secret) -> rest.replace(secret, MARK))
                     .replaceAll(AWS_KEY_ID, MARK);

@@ -43,10 +43,10 @@ public final class TenantFilter implements Ordered {
 
     private final Authenticator credentials;
     private final Connections connections;
-    private final OwnApi own;
-    private final Refusals refusals = new Refusals();
+    private final LocalAdminApi own;
+    private final RefusalLogThrottle refusals = new RefusalLogThrottle();
 
-    TenantFilter(Authenticator credentials, Connections connections, OwnApi own) {
+    TenantFilter(Authenticator credentials, Connections connections, LocalAdminApi own) {
         this.own = own;
         this.credentials = credentials;
         this.connections = connections;
@@ -84,7 +84,7 @@ public final class TenantFilter implements Ordered {
                     "this access key is restricted; use a read-write key of the account itself, without a bucket or an expiry"));
         }
         if (request.getMethod() != HttpMethod.GET) {
-            if (!AuditLog.hasRoom()) {
+            if (!AuditLog.hasCapacity()) {
                 return HttpResponse.status(HttpStatus.SERVICE_UNAVAILABLE)
                         .body(new ErrorAnswer("the audit log cannot be written fast enough; try again"));
             }
@@ -115,7 +115,7 @@ public final class TenantFilter implements Ordered {
             Optional<AccessKey> key = credentials.find(parts[0], Optional.empty())
                     .filter(found -> parts.length == 2 && !parts[1].isBlank()
                             && found.secret().equals(new Secret(parts[1])));
-            connections.showed(request.getRemoteAddress(), key.isPresent());
+            connections.recordAuthentication(request.getRemoteAddress(), key.isPresent());
             key.ifPresent(found -> request.setAttribute(KEY, found));
             if (key.isPresent() && isForOwners(request)) {
                 return admitOwner(request, key.get());
@@ -125,7 +125,7 @@ public final class TenantFilter implements Ordered {
                 // The key ID is left out: it may be a secret in the wrong field.
                 LOG.warn(
                         "refused a request without a valid access key: {} {} from {}, answered 401; refused since the last such line: {}",
-                        request.getMethod(), request.getPath(), own.person(request), refused);
+                        request.getMethod(), request.getPath(), own.clientAddress(request), refused);
             }
             return key.isPresent()
                     ? null

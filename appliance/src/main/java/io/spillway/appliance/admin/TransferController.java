@@ -141,7 +141,7 @@ public class TransferController {
         if (wanted.rate() == null) {
             throw new Refused("the request needs a \"rate\" in bytes a second; 0 removes the limit");
         }
-        return TransferAnswers.of(requests.jobs().limit(find(id).transfer(), TransferRequests.rate(wanted.rate())));
+        return TransferAnswers.of(requests.jobs().setRateLimit(find(id).transfer(), TransferRequests.rate(wanted.rate())));
     }
 
     @Error

@@ -24,7 +24,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import io.spillway.notifications.WebhookException;
 import io.spillway.notifications.Webhooks;
-import io.spillway.notifications.Webhooks.Standing;
+import io.spillway.notifications.Webhooks.WebhookStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Manages the webhooks that receive bucket events. */
@@ -84,10 +84,10 @@ public class WebhookController {
                 .map(event -> new FailureAnswer(event.time(), event.bucket(), event.what(), event.reason())).toList();
     }
 
-    private static WebhookAnswer answer(Standing standing) {
+    private static WebhookAnswer answer(WebhookStatus standing) {
         Webhook webhook = standing.webhook();
         return new WebhookAnswer(webhook.name(), webhook.account().map(AccountName::value).orElse(ALL),
-                webhook.shownUrl(), "arn:spillway:sqs:::" + NamespaceName.local(webhook.name()),
+                webhook.redactedUrl(), "arn:spillway:sqs:::" + NamespaceName.local(webhook.name()),
                 webhook.inside(), webhook.token().isPresent(), standing.delivered(), standing.waitingSeconds(),
                 standing.problem().orElse(null));
     }

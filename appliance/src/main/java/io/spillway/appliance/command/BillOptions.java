@@ -32,9 +32,9 @@ import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.policy.Policy;
 import io.spillway.policy.bill.Simulation;
-import io.spillway.policy.bill.Terms;
-import io.spillway.policy.bill.Terms.Growth;
-import io.spillway.policy.bill.Worth;
+import io.spillway.policy.bill.BillingTerms;
+import io.spillway.policy.bill.BillingTerms.Growth;
+import io.spillway.policy.bill.BreakEven;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
 import io.spillway.policy.fact.Facts;
@@ -56,8 +56,8 @@ import picocli.CommandLine.TypeConversionException;
 /** The assumptions of a cost estimate, and its input: the appliance's objects or another system's inventory. */
 final class BillOptions {
 
-    private static final int BATCH = 5_000;
-    private static final int BATCHES = 8;
+    private static final int BATCH_SIZE = 5_000;
+    private static final int MAX_QUEUED_BATCHES = 8;
 
     @Option(names = "--inventory", paramLabel = "FILE", description = "Work offline from another system's listing: a table with the columns key,size,modified, an S3 inventory"
             + " or its manifest.json, or the output of aws s3 ls, list-objects-v2, rclone, mc or find.")
@@ -85,7 +85,7 @@ final class BillOptions {
     private double growth;
 
     @Option(names = "--until", paramLabel = "INSTANT", converter = InstantConverter.class, description = "When the objects are deleted: "
-            + InstantConverter.FORMS + ".")
+            + InstantConverter.FORMATS_HELP + ".")
     private Optional<Instant> until = Optional.empty();
 
     @Option(names = "--speed", paramLabel = "SIZE", converter = SizeConverter.class, description = "The bandwidth for moves, in bytes per second, such as 50MB.")
@@ -98,12 +98,12 @@ final class BillOptions {
     private final ApplianceOptions appliance = new ApplianceOptions();
 
     /** Computes the estimate, and reports progress and omissions on the error stream. */
-    BillAnswer make(PolicyFile policy, PrintWriter err) throws Exception {
-        return inventory.isPresent() ? here(policy, inventory.get(), err) : there(policy, err);
+    BillAnswer estimate(PolicyFile policy, PrintWriter err) throws Exception {
+        return inventory.isPresent() ? estimateFromInventory(policy, inventory.get(), err) : estimateOnAppliance(policy, err);
     }
 
-    private BillAnswer there(PolicyFile policy, PrintWriter err) throws Exception {
-        Map<String, Object> question = new HashMap<>(Map.of("text", policy.text(), "targets", targets, "readRate",
+    private BillAnswer estimateOnAppliance(PolicyFile policy, PrintWriter err) throws Exception {
+        Map<String, Object> question = new HashMap<>(Map.of("text", policy.format(), "targets", targets, "readRate",
                 readRate, "growth", growth, "speed", speed.map(DataSize::bytes).orElse(0L)));
         staying.ifPresent(price -> question.put("staying", price));
         until.ifPresent(instant -> question.put("until", instant.toString()));
@@ -115,7 +115,7 @@ final class BillOptions {
         }
     }
 
-    private BillAnswer here(PolicyFile file, Path list, PrintWriter err) throws Exception {
+    private BillAnswer estimateFromInventory(PolicyFile file, Path list, PrintWriter err) throws Exception {
         var request = new BillRequest(targets, staying, readRate, growth == 0
                 ? new Growth.None()
                 : new Growth.Monthly(growth), until,
@@ -123,21 +123,21 @@ final class BillOptions {
                         ? Optional.of(PricesCommand.text(prices.get()))
                         : Optional.empty(),
                 speed.map(DataSize::bytes).orElse(0L));
-        PriceBooks books = PriceBooks.ours();
-        Terms terms = request.terms(Instant.now(), books, Map.of(), Map.of(), BillRequest.USUAL)
-                .comparing(request.market(books));
-        Policy policy = switch (new PolicyChecker().check(file.text(), targets.keySet(),
-                Worth.of(terms.targets(), terms.here(), terms.layout()))) {
+        PriceBooks books = PriceBooks.builtIn();
+        BillingTerms terms = request.terms(Instant.now(), books, Map.of(), Map.of(), BillRequest.DEFAULT_LAYOUT)
+                .withMarket(request.providerTariffs(books));
+        Policy policy = switch (new PolicyChecker().check(file.format(), targets.keySet(),
+                BreakEven.of(terms.targets(), terms.sourceTariff(), terms.layout()))) {
             case CheckResult.Accepted(Policy accepted) -> accepted;
             case CheckResult.Rejected(List<Problem> problems) -> throw new RefusedException(problems.getFirst().render(
-                    file.path().toString(), file.text()).strip()
+                    file.path().toString(), file.format()).strip()
                     + (problems.getFirst().message().startsWith("unknown target")
                             ? "; or say where it is, with --target NAME=PROVIDER:REGION:CLASS"
                             : ""));
         };
         Simulation simulation = new Simulation(policy, terms);
         FolderTotals folders = folders(list, policy);
-        Inventory.Left left = read(list, policy,
+        Inventory.ReadSummary left = read(list, policy,
                 facts -> simulation.add(folders.addTo(facts), Optional.empty(), Optional.empty()));
         List<String> warnings = new ArrayList<>();
         if (left.unread() > 0) {
@@ -159,19 +159,19 @@ final class BillOptions {
                     "object.age counts from the inventory's times here. If those are times of files, only spillway bucket import"
                             + " keeps them; after rclone or another S3 client, object.age counts from the upload, and rules need object.fileAge");
         }
-        if (left.uploads() && policy.rules().stream().anyMatch(rule -> rule.when().asksForMtime())) {
+        if (left.uploads() && policy.rules().stream().anyMatch(rule -> rule.when().dependsOnMtime())) {
             warnings.add(
                     "an S3 listing has upload times, not the file times that object.fileAge and object.mtime ask for;"
                             + " list with rclone lsjson -R, which reads them from the metadata, or list the original files");
         }
-        if (policy.rules().stream().anyMatch(rule -> rule.when().asksFor(ElapsedFact.IDLE))) {
+        if (policy.rules().stream().anyMatch(rule -> rule.when().dependsOn(ElapsedFact.IDLE))) {
             warnings.add(
                     "an inventory does not say when objects were read, so object.idle counts as if they never were"
-                            + (policy.asksForDerivedFacts()
+                            + (policy.dependsOnDerivedFacts()
                                     ? ", and so do object.reads and a folder's idle time"
                                     : ""));
         }
-        return BillAnswers.of(Simulation.bill(List.of(simulation)).with(warnings).lacking(left.reasons()), terms,
+        return BillAnswers.of(Simulation.bill(List.of(simulation)).withWarnings(warnings).withUnreadReasons(left.reasons()), terms,
                 left.unread());
     }
 
@@ -183,24 +183,24 @@ final class BillOptions {
                 throw new RefusedException("rules on folders read the inventory twice, and " + list
                         + " is a pipe; save it to a file first");
             }
-            Inventory.Left _ = read(list, policy, folders::add);
+            Inventory.ReadSummary _ = read(list, policy, folders::add);
         }
         if (!folders.isComplete()) {
             throw new RefusedException(
                     "the inventory has more than %,d folders at the depths that the policy names; simulate it in parts"
-                            .formatted(FolderTotals.MOST));
+                            .formatted(FolderTotals.MAX_FOLDERS));
         }
         return folders;
     }
 
     /** One thread reads the file, this one lets the policy decide. */
-    private Inventory.Left read(Path list, Policy policy, Consumer<Facts> objects) throws Exception {
-        BlockingQueue<List<Item>> batches = new ArrayBlockingQueue<>(BATCHES);
+    private Inventory.ReadSummary read(Path list, Policy policy, Consumer<Facts> objects) throws Exception {
+        BlockingQueue<List<Item>> batches = new ArrayBlockingQueue<>(MAX_QUEUED_BATCHES);
         try (ExecutorService reader = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory())) {
-            Future<Inventory.Left> reading = reader.submit(() -> {
+            Future<Inventory.ReadSummary> reading = reader.submit(() -> {
                 try {
                     var batch = new Batch(batches);
-                    Inventory.Left left = Inventory.read(list, new Hints(encoding, dateOrder, prefix), batch::add);
+                    Inventory.ReadSummary left = Inventory.read(list, new Hints(encoding, dateOrder, prefix), batch::add);
                     batch.flush();
                     return left;
                 } finally {
@@ -227,7 +227,7 @@ final class BillOptions {
     /** Objects on their way from one thread to the other. */
     private static final class Batch {
         private final BlockingQueue<List<Item>> to;
-        private List<Item> items = new ArrayList<>(BATCH);
+        private List<Item> items = new ArrayList<>(BATCH_SIZE);
 
         Batch(BlockingQueue<List<Item>> to) {
             this.to = to;
@@ -235,7 +235,7 @@ final class BillOptions {
 
         void add(Item item) {
             items.add(item);
-            if (items.size() == BATCH) {
+            if (items.size() == BATCH_SIZE) {
                 flush();
             }
         }
@@ -244,7 +244,7 @@ final class BillOptions {
             if (!items.isEmpty()) {
                 try {
                     to.put(items);
-                    items = new ArrayList<>(BATCH);
+                    items = new ArrayList<>(BATCH_SIZE);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     throw new IllegalStateException("interrupted while reading an inventory", e);

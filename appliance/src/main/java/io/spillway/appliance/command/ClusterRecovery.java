@@ -36,12 +36,12 @@ record ClusterRecovery(NodeConfiguration node, Confirmation confirmation, PrintW
         NodeIdentity identity = DataDirectory.identityOf(data).orElseThrow(() -> new StartException(
                 "there is no node in " + data + "; name the survivor's data directory with --data"));
         try (DataDirectory _ = DataDirectory.claim(data)) {
-            NativeLibraries.keepIn(data.resolve(NodeFolders.NATIVE));
+            NativeLibraries.useFolder(data.resolve(NodeFolders.NATIVE));
             var recovery = new QuorumRecovery(data, data.resolve(NodeFolders.DIRECTORY), identity, Clock.systemUTC());
             List<VolumeIdentity> volumes = volumes(identity);
             out.println(
                     report(recovery.survey(volumes.stream().map(VolumeIdentity::volume).collect(Collectors.toSet())),
-                            recovery.others(), recovery.keepsNodes()));
+                            recovery.otherMembers(), recovery.keepsNodes()));
             out.flush();
             confirmation.requireWord(
                     "This node will be the only member. If enough other nodes can still be started, do that instead: it loses nothing.",
@@ -66,7 +66,7 @@ record ClusterRecovery(NodeConfiguration node, Confirmation confirmation, PrintW
             }
         }
         out.printf("Volumes found: %d of %d configured%n", volumes.size(), node.volumes().size());
-        node.volumes().stream().filter(folder -> !DirectoryChunkVolume.isAt(folder))
+        node.volumes().stream().filter(folder -> !DirectoryChunkVolume.existsAt(folder))
                 .forEach(folder -> out.println("No volume at: " + folder));
         return volumes;
     }

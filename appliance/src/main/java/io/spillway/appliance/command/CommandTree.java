@@ -170,7 +170,7 @@ final class CommandTree {
     /** Adds the commands that these words need, because making all takes longer than most of them run. Without words, adds all. */
     static void addTo(CommandLine root, List<String> words) {
         List<Branch> nouns = SECTIONS.stream().flatMap(section -> section.nouns.stream()).toList();
-        add(root, named(OldSpellings.KEPT, words).map(List::of).orElse(nouns), words);
+        add(root, named(OldSpellings.LEGACY_COMMANDS, words).map(List::of).orElse(nouns), words);
         root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandTree::groupedHelp);
     }
 

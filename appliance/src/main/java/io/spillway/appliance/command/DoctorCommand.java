@@ -19,7 +19,7 @@ import io.spillway.appliance.command.ServeCommand.ConfigurationOptions;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.doctor.Doctor;
 import io.spillway.appliance.doctor.Doctor.Finding;
-import io.spillway.appliance.doctor.Doctor.Grade;
+import io.spillway.appliance.doctor.Doctor.Severity;
 import io.spillway.cli.common.AnswerOptions;
 import io.spillway.cli.common.ConsoleCommand;
 import io.spillway.cli.common.ExitCode;
@@ -53,7 +53,7 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
         if (running.isPresent()) {
             findings.addAll(alarms(configuration, running.get()));
         } else {
-            findings.add(new Finding(Grade.WARNING, "the appliance is not running, so its targets were not checked",
+            findings.add(new Finding(Severity.WARNING, "the appliance is not running, so its targets were not checked",
                     "start it: spillway serve"));
         }
         List<FindingLine> lines = findings.stream().map(
@@ -61,7 +61,7 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
                         finding.remedy()))
                 .toList();
         answer.print(AdminClient.write(lines), () -> text(findings));
-        Grade worst = findings.stream().map(Finding::grade).max(Grade::compareTo).orElse(Grade.OK);
+        Severity worst = findings.stream().map(Finding::grade).max(Severity::compareTo).orElse(Severity.OK);
         return switch (worst) {
             case OK -> ExitCode.DONE;
             case WARNING -> ExitCode.PARTLY;
@@ -76,14 +76,14 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
             StatusAnswer status = client.call(ClusterCalls.status());
             List<Finding> findings = new ArrayList<>(retentionGaps(client));
             if (status.alarms().isEmpty()) {
-                findings.add(new Finding(Grade.OK, "the appliance runs and has no alarms", ""));
+                findings.add(new Finding(Severity.OK, "the appliance runs and has no alarms", ""));
             }
-            status.alarms().forEach(alarm -> findings.add(new Finding(Grade.FAILURE,
+            status.alarms().forEach(alarm -> findings.add(new Finding(Severity.FAILURE,
                     "alarm since " + alarm.since() + ": " + alarm.subject() + ": " + alarm.message(),
                     alarm.remedy() + ": " + running.admin() + alarm.link())));
             return findings;
         } catch (UnreachableException | RefusedException e) {
-            return List.of(new Finding(Grade.FAILURE, "the appliance runs and does not answer: " + e.getMessage(),
+            return List.of(new Finding(Severity.FAILURE, "the appliance runs and does not answer: " + e.getMessage(),
                     "look at its log; if it stays so, restart it"));
         }
     }
@@ -92,9 +92,9 @@ final class DoctorCommand extends ConsoleCommand implements Callable<Integer> {
         try {
             return Stream
                     .of(client.call(TargetCalls.retentionGaps()))
-                    .map(gap -> new Finding(Grade.WARNING, gap.what(), gap.remedy())).toList();
+                    .map(gap -> new Finding(Severity.WARNING, gap.what(), gap.remedy())).toList();
         } catch (RefusedException e) {
-            return List.of(new Finding(Grade.WARNING, "the object lock of targets was not checked: " + e.getMessage(),
+            return List.of(new Finding(Severity.WARNING, "the object lock of targets was not checked: " + e.getMessage(),
                     "run this again; if the appliance runs an older release, restart it first"));
         }
     }

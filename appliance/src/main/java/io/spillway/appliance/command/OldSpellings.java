@@ -56,7 +56,7 @@ final class OldSpellings {
             """.lines().map(line -> line.split(" = ", 2)).map(sides -> new Renamed(sides[0], sides[1])).toList();
 
     /** Commands whose successors print something else, so they cannot be aliases. */
-    static final List<CommandTree.Branch> KEPT = List.of(new CommandTree.Branch("jobs", JobsCommand::new),
+    static final List<CommandTree.Branch> LEGACY_COMMANDS = List.of(new CommandTree.Branch("jobs", JobsCommand::new),
             new CommandTree.Branch("recalls", RecallsCommand::new),
             new CommandTree.Branch("services", ServicesCommand::new),
             new CommandTree.Branch("transfers", TransfersCommand::new));

@@ -116,7 +116,7 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         Map<String, Instant> newest = new HashMap<>();
         versions.all().forEach(version -> newest.merge(path(version.identity()),
-                version.identity().version().written(), BinaryOperator.maxBy(Comparator.naturalOrder())));
+                version.identity().version().writtenAt(), BinaryOperator.maxBy(Comparator.naturalOrder())));
         long files = 0;
         long bytes = 0;
         Path partial = folder.resolve("partial");
@@ -128,8 +128,8 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
                     try (OutputStream out = Files.newOutputStream(partial)) {
                         versions.copy(version, out);
                     }
-                    Files.setLastModifiedTime(partial, FileTime.from(is.version().written()));
-                    String file = place(partial, version, is.version().written().equals(newest.get(path(is))));
+                    Files.setLastModifiedTime(partial, FileTime.from(is.version().writtenAt()));
+                    String file = moveIntoPlace(partial, version, is.version().writtenAt().equals(newest.get(path(is))));
                     label.write(file + "\t" + is.version() + "\t" + path(is) + "\n");
                     files++;
                     bytes += version.size();
@@ -147,11 +147,11 @@ final class PackExtractCommand extends ConsoleCommand implements Callable<Intege
     }
 
     /** Moves a file to its first usable path. A key may be an invalid path, or collide with another key's folder. */
-    private String place(Path partial, PackedVersions.Version version, boolean isNewest) throws IOException {
+    private String moveIntoPlace(Path partial, PackedVersions.Version version, boolean isNewest) throws IOException {
         PackIdentity is = version.identity();
         String older = "versions/" + is.version() + "/" + path(is);
         for (String file : isNewest ? List.of("newest/" + path(is), older) : List.of(older)) {
-            if (ExportedFile.objection(file, version.size()).isEmpty()) {
+            if (ExportedFile.invalidPathReason(file, version.size()).isEmpty()) {
                 Path wanted = FileNames.path(FileNames.text(folder) + "/" + file);
                 try {
                     Files.createDirectories(wanted.getParent());

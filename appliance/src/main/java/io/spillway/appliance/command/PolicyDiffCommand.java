@@ -52,7 +52,7 @@ final class PolicyDiffCommand extends ConsoleCommand implements Callable<Integer
         PolicyFile before = PolicyFile.read(old);
         PolicyFile after = PolicyFile.read(next);
         PrintWriter err = err();
-        var both = new Both(options.make(before, err), options.make(after, err));
+        var both = new Both(options.estimate(before, err), options.estimate(after, err));
         answer.print(AdminClient.write(both), () -> text(both));
         return both.old().unread() == null && both.next().unread() == null ? ExitCode.DONE : ExitCode.PARTLY;
     }

@@ -38,7 +38,7 @@ final class PolicySimulateCommand extends ConsoleCommand implements Callable<Int
     @Override
     public Integer call() throws Exception {
         PolicyFile policy = PolicyFile.read(file);
-        BillAnswer bill = options.make(policy, err());
+        BillAnswer bill = options.estimate(policy, err());
         BillReport report = new BillReport(bill);
         if (html) {
             out().print(report.html());

@@ -18,9 +18,9 @@ import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.tiering.PolicyCommand;
 import io.spillway.cli.tiering.PolicyCommand.PolicyFile;
 import io.spillway.policy.Policy;
-import io.spillway.policy.bill.Terms;
-import io.spillway.policy.bill.Terms.Growth;
-import io.spillway.policy.bill.Worth;
+import io.spillway.policy.bill.BillingTerms;
+import io.spillway.policy.bill.BillingTerms.Growth;
+import io.spillway.policy.bill.BreakEven;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
 import io.spillway.policy.language.TargetPrices;
@@ -58,17 +58,17 @@ final class PolicyTestCommand extends ConsoleCommand implements Callable<Integer
     @Override
     public Integer call() throws Exception {
         PolicyFile written = PolicyFile.read(file);
-        Policy policy = switch (new PolicyChecker().check(written.text(), prices())) {
+        Policy policy = switch (new PolicyChecker().check(written.format(), prices())) {
             case CheckResult.Accepted(Policy accepted) -> accepted;
             case CheckResult.Rejected(List<Problem> problems) ->
-                throw refused(written.path(), written.text(), problems);
+                throw refused(written.path(), written.format(), problems);
         };
         Path beside = cases.orElseGet(() -> file.resolveSibling(file.getFileName().toString().replaceFirst(
                 "[.]ya?ml$", "") + ".cases.yaml"));
         String text = PolicyCommand.readText(beside, "file of cases");
         PolicyCases.Result result = switch (PolicyCases.read(text, policy)) {
-            case PolicyCases.Read.Accepted(PolicyCases read) -> read.run(policy);
-            case PolicyCases.Read.Rejected(List<Problem> problems) -> throw refused(beside, text, problems);
+            case PolicyCases.ParseResult.Accepted(PolicyCases read) -> read.run(policy);
+            case PolicyCases.ParseResult.Rejected(List<Problem> problems) -> throw refused(beside, text, problems);
         };
         Answer found = new Answer(result.passed(), result.outcomes().stream().map(outcome -> new Case(outcome.name(),
                 outcome.line(), outcome.failure().orElse(null))).toList(), result.coverage().undecided(), result
@@ -78,9 +78,9 @@ final class PolicyTestCommand extends ConsoleCommand implements Callable<Integer
     }
 
     private TargetPrices prices() throws TierException {
-        Terms terms = new BillRequest(targets, staying, 0, new Growth.None(), Optional.empty(), Optional.empty(), 0)
-                .terms(Instant.now(), PriceBooks.ours(), Map.of(), Map.of(), BillRequest.USUAL);
-        return Worth.of(terms.targets(), terms.here(), terms.layout());
+        BillingTerms terms = new BillRequest(targets, staying, 0, new Growth.None(), Optional.empty(), Optional.empty(), 0)
+                .terms(Instant.now(), PriceBooks.builtIn(), Map.of(), Map.of(), BillRequest.DEFAULT_LAYOUT);
+        return BreakEven.of(terms.targets(), terms.sourceTariff(), terms.layout());
     }
 
     private static RefusedException refused(Path file, String text, List<Problem> problems) {

@@ -23,7 +23,7 @@ import io.spillway.cli.common.ExitCode;
 import io.spillway.cli.text.TextTable;
 import io.spillway.cli.tiering.PolicyCommand;
 import io.spillway.policy.price.Money;
-import io.spillway.policy.price.Place;
+import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.PriceNotice;
 import io.spillway.policy.price.Tariff;
@@ -61,8 +61,8 @@ final class PricesCommand extends ConsoleCommand {
     int show(@Parameters(paramLabel = "PLACE", description = "PROVIDER:REGION:CLASS") String written,
             @Option(names = "--prices", paramLabel = "FILE", description = "A price book that adds or overrides prices.") Optional<Path> file,
             @Mixin AnswerOptions answer) throws Exception {
-        Place place = Place.parse(written).orElseThrow(() -> new RefusedException("\"" + written + "\" is not a valid location; "
-                + Place.REMEDY));
+        TariffId place = TariffId.parse(written).orElseThrow(() -> new RefusedException("\"" + written + "\" is not a valid location; "
+                + TariffId.REMEDY));
         PriceBooks books = books(file);
         Tariff tariff = books.find(place).orElseThrow(() -> new RefusedException("no prices are known for " + place
                 + "; " + books.remedy(place)));
@@ -74,8 +74,8 @@ final class PricesCommand extends ConsoleCommand {
             "%nExamples:", "  spillway target prices check contract.yaml"})
     int check(@Parameters(paramLabel = "FILE", description = "The price book.") Path file) throws RefusedException {
         String text = text(file);
-        switch (PriceBooks.ours().with(text)) {
-            case PriceBooks.Read.Accepted(PriceBooks books, List<Tariff> classes) -> {
+        switch (PriceBooks.builtIn().with(text)) {
+            case PriceBooks.ParseResult.Accepted(PriceBooks books, List<Tariff> classes) -> {
                 books.notices().forEach(notice -> out().print(
                         (notice.misspelt() ? "" : "warning: ") + notice.problem().render(file.toString(), text)));
                 if (books.notices().stream().anyMatch(PriceNotice::misspelt)) {
@@ -87,7 +87,7 @@ final class PricesCommand extends ConsoleCommand {
                 out().flush();
                 return ExitCode.DONE;
             }
-            case PriceBooks.Read.Rejected(List<Problem> problems) -> {
+            case PriceBooks.ParseResult.Rejected(List<Problem> problems) -> {
                 problems.forEach(problem -> out().print(problem.render(file.toString(), text)));
                 out().flush();
                 return ExitCode.FAILED;
@@ -140,7 +140,7 @@ final class PricesCommand extends ConsoleCommand {
     }
 
     private static PriceBooks books(Optional<Path> file) throws RefusedException, TierException {
-        return file.isPresent() ? BillRequest.with(PriceBooks.ours(), text(file.get())) : PriceBooks.ours();
+        return file.isPresent() ? BillRequest.addPriceBook(PriceBooks.builtIn(), text(file.get())) : PriceBooks.builtIn();
     }
 
     private static String text(@Nullable Double price) {
@@ -155,7 +155,7 @@ final class PricesCommand extends ConsoleCommand {
         text.append("A GB is %,d bytes, and a month is %s.%n%n".formatted(tariff.book().gigabyte(),
                 tariff.book().month().isZero() ? "a calendar month" : tariff.book().month().toHours() + " hours"));
         TextTable table = new TextTable("WHAT", "PRICE", "FOR");
-        for (Tariff.Step step : tariff.storage()) {
+        for (Tariff.PriceTier step : tariff.storage()) {
             table.add("storage" + upTo(step), price(step.price()), "a GB and month");
         }
         table.add("upload", price(tariff.put()), "1,000");
@@ -171,20 +171,20 @@ final class PricesCommand extends ConsoleCommand {
         });
         tariff.restores().stream().map(Tariff.Restore::copy).filter(copy -> copy.amount() > 0).distinct()
                 .forEach(copy -> table.add("restored copy", price(copy), "a GB and month"));
-        if (!tariff.watched().unread().isEmpty()) {
-            table.add("watching", price(tariff.watched().fee()), "1,000 a month");
-            tariff.watched().unread().forEach(unread -> table.add("storage, unread for " + unread.days() + " days",
+        if (!tariff.autoTiering().unread().isEmpty()) {
+            table.add("watching", price(tariff.autoTiering().fee()), "1,000 a month");
+            tariff.autoTiering().unread().forEach(unread -> table.add("storage, unread for " + unread.days() + " days",
                     price(unread.price()), "a GB and month"));
         }
-        for (Tariff.Step step : tariff.download().steps()) {
+        for (Tariff.PriceTier step : tariff.download().steps()) {
             table.add("to the internet" + upTo(step), price(step.price()), "a GB");
         }
         text.append(table).append('\n');
-        if (tariff.least().size() > 0) {
-            text.append("An object is billed as %d KiB at least.%n".formatted(tariff.least().size() >> 10));
+        if (tariff.minimums().size() > 0) {
+            text.append("An object is billed as %d KiB at least.%n".formatted(tariff.minimums().size() >> 10));
         }
-        if (tariff.least().days() > 0) {
-            text.append("An object is billed for %d days at least.%n".formatted(tariff.least().days()));
+        if (tariff.minimums().days() > 0) {
+            text.append("An object is billed for %d days at least.%n".formatted(tariff.minimums().days()));
         }
         if (tariff.overhead().own() > 0) {
             text.append("Each object is billed with %d KiB more, %d of them at %s.%n".formatted((tariff.overhead().own()
@@ -200,7 +200,7 @@ final class PricesCommand extends ConsoleCommand {
         return text.toString();
     }
 
-    private static String upTo(Tariff.Step step) {
+    private static String upTo(Tariff.PriceTier step) {
         return Double.isInfinite(step.upTo()) ? "" : ", up to %,.0f GB".formatted(step.upTo());
     }
 
@@ -218,7 +218,7 @@ final class PricesCommand extends ConsoleCommand {
                     known(tariff.put()), known(tariff.get()), known(tariff.restores().isEmpty()
                             ? tariff.retrieval()
                             : tariff.restores().getFirst().retrieval()),
-                    tariff.least().size(), tariff.least().days(), tariff.book().source(), tariff.book().date());
+                    tariff.minimums().size(), tariff.minimums().days(), tariff.book().source(), tariff.book().date());
         }
 
         private static @Nullable Double known(Money price) {

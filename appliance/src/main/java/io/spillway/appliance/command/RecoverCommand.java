@@ -28,13 +28,13 @@ final class RecoverCommand extends ConsoleCommand implements Callable<Integer> {
             out().printf(
                     "%nRecovered. Start the node, remove the lost nodes, and check the other groups:%n%n  spillway serve --data %s%s%n"
                             + "  spillway node remove NODE%n  spillway cluster groups%n",
-                    Shell.quote(node.data()), options.repeated());
+                    Shell.quote(node.data()), options.toArguments());
             return ExitCode.DONE;
         }
         out().printf(
                 "%nRecovered. Start the node, take over each target, and add nodes:%n%n  spillway serve --data %s%s%n"
                         + "  spillway target take-over NAME%n  spillway node invite%n",
-                Shell.quote(node.data()), options.repeated());
+                Shell.quote(node.data()), options.toArguments());
         return ExitCode.DONE;
     }
 }

@@ -36,7 +36,7 @@ final class RecoveryCommand extends ConsoleCommand {
     int check(
             @Option(names = "--recovery-key", paramLabel = "FILE", description = "A file with the key, instead of asking for it.") Optional<Path> file,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        RecoveryKey key = file.isPresent() ? read(file.get()) : ask();
+        RecoveryKey key = file.isPresent() ? read(file.get()) : promptForKey();
         return answer.show(appliance, AccessCalls.checkRecoveryKey(key.publicHalf().hex()),
                 confirmed -> "this is the recovery key of this node\n"
                         + confirmed.left().stream().map(Paragraph::of).reduce("", String::concat));
@@ -72,7 +72,7 @@ final class RecoveryCommand extends ConsoleCommand {
         }
     }
 
-    private static RecoveryKey ask() throws RefusedException, IOException {
+    private static RecoveryKey promptForKey() throws RefusedException, IOException {
         Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
         if (terminal.isEmpty()) {
             return parse(new String(System.in.readNBytes(1000), StandardCharsets.UTF_8));

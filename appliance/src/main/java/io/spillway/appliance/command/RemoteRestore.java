@@ -23,10 +23,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** A restore to run on a cloud instance, validated locally before any charge is incurred. */
 record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
-    private static final Set<String> FILES = Set.of("--credentials", "--recovery-key", "--former-recovery-key",
+    private static final Set<String> FILE_OPTIONS = Set.of("--credentials", "--recovery-key", "--former-recovery-key",
             "--master-key", "--ca");
     /** The other options describe this machine, or leave nothing to serve. */
-    private static final Set<String> PASSED = Set.of("--from", "--type", "--bucket", "--prefix", "--endpoint",
+    private static final Set<String> FORWARDED_OPTIONS = Set.of("--from", "--type", "--bucket", "--prefix", "--endpoint",
             "--region", "--proxy", "--class", "--encryption", "--compression", "--pack-size", "--pack-objects",
             "--layout", "--without-recovery-key", "--trust-plain-backups", "--read-only", "--as-of");
 
@@ -44,12 +44,12 @@ record RemoteRestore(ClusterId cluster, boolean readOnly, RestoreOrder order) {
         List<RestoreOrder.FileOption> files = new ArrayList<>();
         for (OptionSpec option : parsed.matchedOptionsSet()) {
             String name = option.longestName();
-            if (!FILES.contains(name) && !PASSED.contains(name)) {
+            if (!FILE_OPTIONS.contains(name) && !FORWARDED_OPTIONS.contains(name)) {
                 throw new RefusedException(name + " has no meaning on a launched instance; leave it out. Describe a"
                         + " cloud target, with --credentials FILE");
             }
             for (String value : option.stringValues()) {
-                if (FILES.contains(name) && !(name.equals("--ca") && value.equals("none"))) {
+                if (FILE_OPTIONS.contains(name) && !(name.equals("--ca") && value.equals("none"))) {
                     files.add(new RestoreOrder.FileOption(name,
                             read(name, Path.of(value), parsed.matchedOptionValue("--type", ""))));
                 } else {

@@ -54,7 +54,7 @@ final class RentedSiteCommands {
     private RentedSiteCommands() {}
 
     /** The options that identify a site and its cloud instance. */
-    static final class Rented {
+    static final class InstanceOptions {
         @Parameters(index = "0", paramLabel = "NAME", description = "The site's name: 1 to 63 letters, digits, - and _")
         private String name = "";
 
@@ -89,7 +89,7 @@ final class RentedSiteCommands {
                     Progress progress = new Progress(spec.commandLine().getErr());
                     SiteInstance instance = new SiteInstance(name, provider, region,
                             owner(client),
-                            progress::say)) {
+                            progress::update)) {
                 work.with(client, instance, progress);
                 return ExitCode.DONE;
             } catch (CloudException | ProvisioningException e) {
@@ -136,7 +136,7 @@ final class RentedSiteCommands {
         private SiteSettingsCommand.Consent consent = new SiteSettingsCommand.Consent();
 
         @Mixin
-        private Rented rented = new Rented();
+        private InstanceOptions rented = new InstanceOptions();
 
         @Option(names = "--type", required = true, paramLabel = "TYPE", description = "The instance type, such as t3.large.")
         private String type = "";
@@ -182,7 +182,7 @@ final class RentedSiteCommands {
             String endpoint;
             try (Progress progress = new Progress(err());
                     SiteInstance instance = new SiteInstance(rented.name, rented.provider, rented.region,
-                            wanted.cluster().toString(), progress::say)) {
+                            wanted.cluster().toString(), progress::update)) {
                 if (!instance.exists()) {
                     Size size = SiteInstance.size(type, volume);
                     confirmation.require(instance.quote(size) + (wanted.readOnly()
@@ -227,12 +227,12 @@ final class RentedSiteCommands {
                 });
             }
             instance.cleanUp();
-            follow(appliance, progress);
+            awaitInitialReplication(appliance, progress);
         }
 
-        private void follow(AdminClient appliance, Progress progress) throws Exception {
+        private void awaitInitialReplication(AdminClient appliance, Progress progress) throws Exception {
             if (!patterns.isEmpty()) {
-                String ending = SiteCommand.ending(appliance, Map.of("patterns", patterns));
+                String ending = SiteCommand.deselectionWarning(appliance, Map.of("patterns", patterns));
                 if (!ending.isEmpty()) {
                     confirmation.require(ending);
                 }
@@ -242,7 +242,7 @@ final class RentedSiteCommands {
             SiteAnswer now = site(appliance);
             while ((now.heard() == null || !now.buckets().stream().allMatch(BucketAnswer::whole))
                     && System.nanoTime() - end < 0) {
-                progress.say(
+                progress.update(
                         "site " + rented.name + " has " + now.buckets().stream().filter(BucketAnswer::whole).count()
                                 + " of " + now.buckets().size() + " buckets");
                 TimeUnit.SECONDS.sleep(POLL_SECONDS);
@@ -258,7 +258,7 @@ final class RentedSiteCommands {
     }
 
     /** Returns the replication status, and fails if the named site is the primary. */
-    private static SiteAnswer requireFollower(AdminClient appliance, String name)
+    private static SiteAnswer requireSecondary(AdminClient appliance, String name)
             throws UnreachableException, RefusedException {
         SiteAnswer now = site(appliance);
         if (name.equals(now.name()) && !now.role().equals("WRITES")) {
@@ -274,12 +274,12 @@ final class RentedSiteCommands {
                     "  spillway site stop cloud"})
     static final class StopCommand extends ConsoleCommand implements Callable<Integer> {
         @Mixin
-        private Rented rented = new Rented();
+        private InstanceOptions rented = new InstanceOptions();
 
         @Override
         public Integer call() throws Exception {
             return rented.run((appliance, instance, _) -> {
-                SiteAnswer _ = requireFollower(appliance, rented.name);
+                SiteAnswer _ = requireSecondary(appliance, rented.name);
                 instance.stop();
                 out().println(
                         "site " + rented.name + " is stopping; start it again with: spillway site start " + rented.name);
@@ -294,7 +294,7 @@ final class RentedSiteCommands {
                     "%nExample:", "  spillway site start cloud"})
     static final class StartCommand extends ConsoleCommand implements Callable<Integer> {
         @Mixin
-        private Rented rented = new Rented();
+        private InstanceOptions rented = new InstanceOptions();
 
         @Option(names = "--from", paramLabel = "ADDRESS", description = "This site's source addresses, such as 203.0.113.7/32 (default: detected through the provider).")
         private Optional<String> from = Optional.empty();
@@ -322,7 +322,7 @@ final class RentedSiteCommands {
             "Refused while that site is the primary."}, footer = {"%nExample:", "  spillway site terminate cloud"})
     static final class TerminateCommand extends ConsoleCommand implements Callable<Integer> {
         @Mixin
-        private Rented rented = new Rented();
+        private InstanceOptions rented = new InstanceOptions();
 
         @Mixin
         private Confirmation confirmation = new Confirmation();
@@ -330,7 +330,7 @@ final class RentedSiteCommands {
         @Override
         public Integer call() throws Exception {
             return rented.run((appliance, instance, progress) -> {
-                SiteAnswer now = requireFollower(appliance, rented.name);
+                SiteAnswer now = requireSecondary(appliance, rented.name);
                 boolean paired = rented.name.equals(now.name());
                 if (paired) {
                     Machine _ = instance.require();
@@ -340,13 +340,13 @@ final class RentedSiteCommands {
                                 ? " The last contact was at " + now.heard()
                                         + ". If clients wrote there since, those writes are lost."
                                 : " It is not this site's secondary.")
-                        + SiteCommand.reliedOn(now));
+                        + SiteCommand.soleCopyWarning(now));
                 if (paired) {
                     // Unpair first: if termination fails, a retry still finds the instance, and nothing connects to it
                     // meanwhile.
                     appliance.execute(SiteCalls.remove());
                 }
-                progress.say("removing the machine");
+                progress.update("removing the machine");
                 instance.terminate();
                 progress.close();
                 out().println("site " + rented.name + " is gone");

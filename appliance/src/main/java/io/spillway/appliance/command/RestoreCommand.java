@@ -36,12 +36,12 @@ import io.spillway.cluster.api.account.CredentialsException;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.Shell;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.keys.RecoveryKey;
 import io.spillway.tier.restore.Restore.PlainBackups;
 import io.spillway.tiering.TierException;
-import io.spillway.tiering.keys.RecoveredKeys.Missing;
+import io.spillway.tiering.keys.RecoveredKeys.MissingKeyPolicy;
 import io.spillway.tiering.target.RestoreSource;
 import io.spillway.tiering.target.TargetProviders;
 import io.spillway.tiering.target.TargetRequest;
@@ -110,7 +110,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
     private boolean readOnly;
 
     @Option(names = "--as-of", paramLabel = "TIME", converter = MomentConverter.class, description = "With --read-only: take each bucket's last backup up to this time, "
-            + MomentConverter.FORMS + " (default: the newest).")
+            + MomentConverter.FORMATS_HELP + " (default: the newest).")
     private Optional<Instant> asOf = Optional.empty();
 
     @Spec
@@ -147,13 +147,13 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                         + " objects there or make backups. To look first, add --rehearse.");
             }
             long begun = System.nanoTime();
-            NodeRestore.Restored restored;
+            NodeRestore.RestoreResult restored;
             String moved;
             try (RestoreWatch watch = new RestoreWatch(name, err());
                     VaultConnection vault = VaultConnection.open(configuration.encryption())) {
                 restored = new NodeRestore(configuration, vault.masterKeys(), watch, Clock.systemUTC()).run(from,
-                        new NodeRestore.KeptKeys(masterKey, recovery, formerKeys,
-                                withoutRecoveryKey ? Missing.ACCEPTED : Missing.REFUSED,
+                        new NodeRestore.SuppliedKeys(masterKey, recovery, formerKeys,
+                                withoutRecoveryKey ? MissingKeyPolicy.ACCEPTED : MissingKeyPolicy.REFUSED,
                                 trustPlainBackups ? PlainBackups.TRUSTED : PlainBackups.REFUSED),
                         purpose);
                 moved = watch.summary();
@@ -178,7 +178,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                         recoveryKey.isPresent()
                                 ? Optional.of(RecoveryCommand.read(recoveryKey.get()))
                                 : Optional.empty(),
-                        withoutRecoveryKey ? Missing.ACCEPTED : Missing.REFUSED);
+                        withoutRecoveryKey ? MissingKeyPolicy.ACCEPTED : MissingKeyPolicy.REFUSED);
             }
             return from.cluster();
         }
@@ -198,8 +198,8 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
         return rehearse ? NodeRestore.Purpose.REHEARSAL : NodeRestore.Purpose.NODE;
     }
 
-    private RestoreAnswer answer(NodeRestore.Restored restored, List<String> branches, long seconds) {
-        Rebuilt rebuilt = restored.report().rebuilt();
+    private RestoreAnswer answer(NodeRestore.RestoreResult restored, List<String> branches, long seconds) {
+        RebuildResult rebuilt = restored.report().rebuilt();
         List<String> problems = RestoreProblems.of(restored);
         return new RestoreAnswer(restored.identity().cluster().toString(), restored.identity().node().toString(), name,
                 restored.report().owner().epoch(), restored.report().newest(),
@@ -207,8 +207,8 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                         .map(container -> new RestoreAnswer.Bucket(container.name().value(),
                                 container.account().value(), container.objects(), container.bytes(), container.target(),
                                 container.asOf(),
-                                container.protection().flatMap(Rebuilt.Protected::recoveryPoint)
-                                        .filter(_ -> RestoreProblems.withdrawal(restored, container).isEmpty())
+                                container.protection().flatMap(RebuildResult.Protected::recoveryPoint)
+                                        .filter(_ -> RestoreProblems.withdrawalReason(restored, container).isEmpty())
                                         .orElse(null)))
                         .toList(),
                 rebuilt.totals().objects(), rebuilt.totals().bytes(), rebuilt.totals().lost(),
@@ -247,7 +247,7 @@ final class RestoreCommand extends ConsoleCommand implements Callable<Integer> {
                 ? "it would take about %s; nothing was changed in the target%n"
                         .formatted(
                                 Duration.ofSeconds(restored.seconds()).toString().substring(2).toLowerCase(Locale.ROOT))
-                : "start it with: spillway serve --data " + Shell.quote(data) + options.repeated() + "\n");
+                : "start it with: spillway serve --data " + Shell.quote(data) + options.toArguments() + "\n");
         return text.toString();
     }
 

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 import io.spillway.appliance.node.NodeRestore;
-import io.spillway.cluster.api.restore.Rebuilt;
-import io.spillway.cluster.api.restore.Rebuilt.Finding;
+import io.spillway.cluster.api.restore.RebuildResult;
+import io.spillway.cluster.api.restore.RebuildResult.Finding;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
@@ -22,9 +22,9 @@ import io.spillway.tiering.target.TargetRequest;
 final class RestoreProblems {
     private RestoreProblems() {}
 
-    static List<String> of(NodeRestore.Restored restored) {
+    static List<String> of(NodeRestore.RestoreResult restored) {
         RestoreReport report = restored.report();
-        Rebuilt rebuilt = report.rebuilt();
+        RebuildResult rebuilt = report.rebuilt();
         List<String> problems = new ArrayList<>();
         if (rebuilt.totals().lost() > 0) {
             problems.add(
@@ -60,7 +60,7 @@ final class RestoreProblems {
         }
         rebuilt.findings().stream()
                 .filter(finding -> !(finding instanceof Finding.Removed) && !isNote(finding))
-                .map(RestoreProblems::sentence).forEach(problems::add);
+                .map(RestoreProblems::describeFinding).forEach(problems::add);
         if (!rebuilt.dropped().accessKeys().isEmpty()) {
             problems.add(
                     "%s, encrypted with the lost master key; create new keys with: spillway key"
@@ -99,7 +99,7 @@ final class RestoreProblems {
                         : "set up again what you need, or restore with --master-key"));
             }
         }
-        targets(restored, problems);
+        addTargetProblems(restored, problems);
         return problems;
     }
 
@@ -113,7 +113,7 @@ final class RestoreProblems {
     }
 
     /** Why the recovery point in a bucket's backup does not hold. */
-    static Optional<String> withdrawal(NodeRestore.Restored restored, Rebuilt.Container bucket) {
+    static Optional<String> withdrawalReason(NodeRestore.RestoreResult restored, RebuildResult.Container bucket) {
         return restored.doubtful().entrySet().stream()
                 .filter(target -> target.getValue().contains(bucket.name().value())).findFirst()
                 .map(target -> "some of its packs are missing or damaged in target " + target.getKey())
@@ -121,13 +121,13 @@ final class RestoreProblems {
                         .map(target -> "some of its objects are only in target " + target + ", which was not read"));
     }
 
-    private static String protection(NodeRestore.Restored restored, Rebuilt.Container bucket, Rebuilt.Protected how) {
-        Rebuilt rebuilt = restored.report().rebuilt();
+    private static String protection(NodeRestore.RestoreResult restored, RebuildResult.Container bucket, RebuildResult.Protected how) {
+        RebuildResult rebuilt = restored.report().rebuilt();
         // Another bucket's loss may be the segments of this one's large objects.
         boolean losses = rebuilt.totals().lost() > 0 || !restored.doubtful().isEmpty() || !restored.unread().isEmpty()
                 || rebuilt.findings().stream().anyMatch(Finding.WithoutFile.class::isInstance);
         return "bucket " + bucket.name()
-                + withdrawal(restored, bucket).map(" is incomplete: "::concat).or(() -> how.recoveryPoint()
+                + withdrawalReason(restored, bucket).map(" is incomplete: "::concat).or(() -> how.recoveryPoint()
                         .map(point -> " has every write before " + point.truncatedTo(ChronoUnit.SECONDS)
                                 + ", except held ones" + (losses ? " and any that need what is not restored" : "")))
                         .orElse(" had no recovery point, because its first copy had not ended")
@@ -138,10 +138,10 @@ final class RestoreProblems {
     }
 
     /** Returns informational notes that indicate no data loss. */
-    static List<String> notes(NodeRestore.Restored restored) {
+    static List<String> notes(NodeRestore.RestoreResult restored) {
         RestoreReport report = restored.report();
         List<String> notes = new ArrayList<>(Stream.concat(
-                report.rebuilt().findings().stream().filter(RestoreProblems::isNote).map(RestoreProblems::sentence),
+                report.rebuilt().findings().stream().filter(RestoreProblems::isNote).map(RestoreProblems::describeFinding),
                 report
                         .reach().formerOwners()
                         .stream()
@@ -172,25 +172,25 @@ final class RestoreProblems {
         return notes;
     }
 
-    private static void targets(NodeRestore.Restored restored, List<String> problems) {
-        Set<String> told = new HashSet<>();
+    private static void addTargetProblems(NodeRestore.RestoreResult restored, List<String> problems) {
+        Set<String> reported = new HashSet<>();
         restored.missingTargets().forEach(target -> {
-            told.add(target.name());
+            reported.add(target.name());
             problems.add("target " + target.name() + ", which holds bytes of "
                     + Plural.count(target.versions(), "object")
                     + "; add it again with its credentials: spillway target add " + target.name()
-                    + takeOver(restored.report(), target.name()));
+                    + takeoverAdvice(restored.report(), target.name()));
         });
         restored.report().rebuilt().dropped().targets().keySet().stream()
-                .filter(name -> !told.contains(name) && !name.equals(restored.from()))
+                .filter(name -> !reported.contains(name) && !name.equals(restored.from()))
                 .forEach(name -> problems
                         .add("target " + name
                                 + ", whose credentials were encrypted with the lost master key; add it again: spillway target add "
-                                + name + takeOver(restored.report(), name)));
+                                + name + takeoverAdvice(restored.report(), name)));
     }
 
     /** Adding a target does not fence the lost node there. Another site's target is not to be taken. */
-    private static String takeOver(RestoreReport report, String target) {
+    private static String takeoverAdvice(RestoreReport report, String target) {
         return report.reach().fenced().isEmpty()
                 || TargetRequest.isReadOnly(report.rebuilt().dropped().targets().getOrDefault(target, Map.of()))
                         ? ""
@@ -198,7 +198,7 @@ final class RestoreProblems {
                                 + target;
     }
 
-    private static String sentence(Finding finding) {
+    private static String describeFinding(Finding finding) {
         return switch (finding) {
             case Finding.Inherited(var account, var name, var owner, var _) ->
                 "bucket " + name + " of account " + account + " comes from the former owner " + owner

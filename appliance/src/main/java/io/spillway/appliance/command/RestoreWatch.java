@@ -16,12 +16,12 @@ import io.spillway.tier.restore.Restore;
 
 /** Shows the progress of a restore, which runs on the thread that creates this. */
 final class RestoreWatch implements Restore.Progress, AutoCloseable {
-    private static final Duration EVERY = Duration.ofMillis(500);
+    private static final Duration REFRESH_INTERVAL = Duration.ofMillis(500);
 
     private final Progress progress;
     private final TransferMeter meter;
     private final Work work;
-    private final PeriodicTask display = PeriodicTask.of("restore-progress", EVERY, this::show);
+    private final PeriodicTask display = PeriodicTask.of("restore-progress", REFRESH_INTERVAL, this::show);
     private volatile String step = "reading the target";
 
     RestoreWatch(String target, PrintWriter err) {
@@ -32,13 +32,13 @@ final class RestoreWatch implements Restore.Progress, AutoCloseable {
     }
 
     @Override
-    public void fetching(int bucket, int of) {
+    public void onFetch(int bucket, int of) {
         step = "fetching bucket %,d of %,d".formatted(bucket, of);
     }
 
     private void show() {
         ActivityAnswer now = ActivityAnswers.of(meter.read());
-        progress.say(now.secondsLeft() == null ? step : step + "\n" + now.progress());
+        progress.update(now.secondsLeft() == null ? step : step + "\n" + now.progress());
     }
 
     String summary() {
@@ -47,7 +47,7 @@ final class RestoreWatch implements Restore.Progress, AutoCloseable {
 
     @Override
     public void close() {
-        display.drain(EVERY);
+        display.drain(REFRESH_INTERVAL);
         work.close();
         progress.close();
     }

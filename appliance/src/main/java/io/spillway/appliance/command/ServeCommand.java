@@ -52,7 +52,7 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
         // One write, so that a script that sees the first line finds the second too.
         appliance.swift().ifPresent(login -> out().println("swift " + login));
         out().println("ready s3=%s admin=%s data=%s%npages %s".formatted(appliance.s3(), appliance.admin(),
-                appliance.data(), pages(appliance)));
+                appliance.data(), dashboardUrl(appliance)));
         out().flush();
         HeapTrimmer.start();
         new CountDownLatch(1).await();
@@ -63,7 +63,7 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
      * Returns the dashboard URL. It includes a login token unless output goes to the system journal, which others can
      * read.
      */
-    private static String pages(Appliance appliance) {
+    private static String dashboardUrl(Appliance appliance) {
         return appliance.login().filter(_ -> System.getenv("JOURNAL_STREAM") == null)
                 .map(link -> link + " (logs in once, within 15 minutes)").orElseGet(() -> appliance.admin().toString());
     }
@@ -89,7 +89,7 @@ final class ServeCommand extends ConsoleCommand implements Callable<Integer> {
         private List<String> assignments = new ArrayList<>();
 
         /** Returns {@code --config} and {@code --set} as they were given, for a command that must repeat them. */
-        String repeated() {
+        String toArguments() {
             return file.map(path -> " --config " + Shell.quote(path)).orElse("") + assignments.stream()
                     .map(assignment -> " --set " + Shell.quote(assignment)).collect(Collectors.joining());
         }

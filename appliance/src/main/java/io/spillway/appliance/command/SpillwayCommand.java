@@ -64,12 +64,12 @@ public final class SpillwayCommand {
         return line.setExecutionStrategy(new EmptyArguments())
                 .setCaseInsensitiveEnumValuesAllowed(true).setOut(out).setErr(err)
                 .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
-                .setParameterExceptionHandler(SpillwayCommand::sayWhatIsWrong)
-                .setExecutionExceptionHandler(new Failures());
+                .setParameterExceptionHandler(SpillwayCommand::printUsageError)
+                .setExecutionExceptionHandler(new FailureHandler());
     }
 
     /** Prints a usage error with a hint, or the full help if the subcommand is missing. */
-    private static int sayWhatIsWrong(ParameterException e, String[] arguments) {
+    private static int printUsageError(ParameterException e, String[] arguments) {
         CommandLine command = e.getCommandLine();
         PrintWriter err = command.getErr();
         if (lacksVerb(e)) {
@@ -100,7 +100,7 @@ public final class SpillwayCommand {
     }
 
     /** Maps expected failures to one line and an exit code. Only bugs print a stack trace. */
-    private static final class Failures implements IExecutionExceptionHandler {
+    private static final class FailureHandler implements IExecutionExceptionHandler {
         @Override
         public int handleExecutionException(Exception e, CommandLine command, ParseResult result) {
             int code = switch (e) {

@@ -97,7 +97,7 @@ final class TransferOptions {
     /** Reads the master key. Without it, only the configured folders are allowed, as for any API client. */
     private Optional<MasterKey> masterKey() {
         try {
-            return Optional.of(MasterKey.ofReaders(appliance.localData().orElseThrow().resolve(NodeFolders.MASTER_KEY),
+            return Optional.of(MasterKey.forReadAccessCheck(appliance.localData().orElseThrow().resolve(NodeFolders.MASTER_KEY),
                     new SecureRandom()));
         } catch (IOException _) {
             return Optional.empty();
@@ -123,12 +123,12 @@ final class TransferOptions {
                         () -> text + "\nNothing was copied; leave out --plan to start.\n");
                 return ExitCode.DONE;
             }
-            answer.preface(TransferText.plan(job) + TransferText.caveats(job));
+            answer.printNotice(TransferText.plan(job) + TransferText.caveats(job));
             if (!running) {
                 confirm(watch, job);
                 job = watch.call(TransferCalls.resume(job.transfer()));
             }
-            answer.preface("Transfer " + job.transfer() + (running ? " is running already." : " has started."));
+            answer.printNotice("Transfer " + job.transfer() + (running ? " is running already." : " has started."));
             if (waits) {
                 return watch.report(job, limit.or(() -> oldSpelling), answer);
             }
@@ -141,7 +141,7 @@ final class TransferOptions {
     private void confirm(TransferWatch watch, TransferAnswer job) throws Exception {
         try {
             // Scripts have always imported into locking buckets without --yes, so locks alone are asked about only on a terminal.
-            if (!job.plan().warnings().isEmpty() || (job.plan().locks() != null && Confirmation.canAsk())) {
+            if (!job.plan().warnings().isEmpty() || (job.plan().locks() != null && Confirmation.hasTerminal())) {
                 confirmation
                         .require(Stream.concat(job.plan().warnings().stream(), Stream.ofNullable(job.plan().locks()))
                                 .distinct().collect(Collectors.joining("\n")));

@@ -65,7 +65,7 @@ class OneOffRunController {
         Optional<Instant> at = Parameter.instant(request.at());
         return request.dryRun()
                 ? dry(plans.plan(policy, text, at).id())
-                : OneOffRunAnswer.of(runRoutes.look(policy.name(), runs.askOnce(policy, text, at).run().number()));
+                : OneOffRunAnswer.of(runRoutes.look(policy.name(), runs.registerAndRequestRun(policy, text, at).run().number()));
     }
 
     @Deprecated

@@ -11,7 +11,7 @@ import java.util.Optional;
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
 import io.spillway.appliance.configuration.Settings.Setting;
 import io.spillway.cluster.api.text.TextFile;
-import io.spillway.policy.yaml.OddCharacters;
+import io.spillway.policy.yaml.LookalikeCharacters;
 import io.spillway.policy.yaml.YamlReader;
 import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -75,8 +75,8 @@ final class ConfigurationFile {
 
     /** An unquoted word must not begin or end with a character that only looks like a blank or a quote. After a colon, it hides a key. */
     private String text(ScalarNode scalar) throws ConfigurationException {
-        Optional<String> odd = OddCharacters.around(scalar.getValue())
-                .or(() -> OddCharacters.asSeparator(scalar.getValue())).filter(_ -> scalar.isPlain());
+        Optional<String> odd = LookalikeCharacters.findAtEnds(scalar.getValue())
+                .or(() -> LookalikeCharacters.findAsSeparator(scalar.getValue())).filter(_ -> scalar.isPlain());
         if (odd.isPresent()) {
             throw new ConfigurationException(at(scalar) + " has " + odd.get());
         }

@@ -5,10 +5,10 @@ package io.spillway.appliance.configuration;
  *
  * @param name dotted, as {@code --set} and messages write it; a family ends in {@code .NAME}
  * @param shape how many values it takes
- * @param fallback the default, written as the operator would write it; empty for none
- * @param meaning one sentence for the table of keys
+ * @param defaultValue the default, written as the operator would write it; empty for none
+ * @param description one sentence for the table of keys
  */
-record Key<T>(String name, Shape shape, ValueType<T> type, String fallback, String meaning) {
+record Key<T>(String name, Shape shape, ValueType<T> type, String defaultValue, String description) {
     /** How many values a key takes. */
     enum Shape {
         SINGLE,

@@ -164,7 +164,7 @@ final class Keys {
     static final Key<Optional<Path>> CLUSTER_SECRET_FILE = new Key<>("cluster.secret-file", SINGLE, ValueType.FILE, "",
             "A file with the secret that admits peers: at least 32 random characters, the same on every node.");
     static final Key<String> CLUSTER_LOCATION = new Key<>("cluster.location", SINGLE,
-            ValueType.text("site.room.rack", "(" + NodeFacts.NAME + "([.]" + NodeFacts.NAME + "){0,2})?",
+            ValueType.text("site.room.rack", "(" + NodeFacts.NAME_PATTERN + "([.]" + NodeFacts.NAME_PATTERN + "){0,2})?",
                     "write up to three names with dots between them, the widest first, such as paris.room1.rack3"),
             "",
             "This node's failure domain, such as paris.room1.rack3, for storage policies that say \"at most 1 a rack\".");
@@ -174,7 +174,7 @@ final class Keys {
     static final Key<Duration> REPLACE_AFTER = new Key<>("cluster.replace-after", SINGLE, ValueType.DURATION, "10m",
             "How long a member of a metadata group may be missing before another node replaces it; at least 10s. The leader's value applies.");
     static final Key<String> CLUSTER_TAGS = new Key<>("cluster.tags.NAME", FAMILY,
-            ValueType.text("name", NodeFacts.NAME, "write a name of a-z 0-9 - _"), "",
+            ValueType.text("name", NodeFacts.NAME_PATTERN, "write a name of a-z 0-9 - _"), "",
             "A label for this node, available to score formulas as tags[\"NAME\"].");
     /** A formula for each score. */
     static final Map<Score, Key<String>> SCORES = Map.of(
@@ -229,8 +229,8 @@ final class Keys {
     static final Key<LogConfiguration.Level> LOG_LEVEL = new Key<>("log.level", SINGLE,
             ValueType.oneOf(List.of(LogConfiguration.Level.values())), "info",
             "The minimum severity of logged messages.");
-    static final Key<LogConfiguration.Form> LOG_FORM = new Key<>("log.format", SINGLE,
-            ValueType.oneOf(List.of(LogConfiguration.Form.values())), "text",
+    static final Key<LogConfiguration.Format> LOG_FORM = new Key<>("log.format", SINGLE,
+            ValueType.oneOf(List.of(LogConfiguration.Format.values())), "text",
             "The log format: text or json.");
     static final Key<LogConfiguration.Destination> LOG_MESSAGES = new Key<>("log.messages", SINGLE,
             ValueType.oneOf(LogConfiguration.Destination.NOT_OFF), "stderr",
@@ -247,7 +247,7 @@ final class Keys {
             "The size limit of each log, including rotated files. The oldest lines are deleted first.");
 
     private static Key<String> score(String name, Score score, String meaning) {
-        return new Key<>(name, SINGLE, ValueType.formula(score), score.usual(), meaning);
+        return new Key<>(name, SINGLE, ValueType.formula(score), score.defaultFormula(), meaning);
     }
 
     private static final List<Key<?>> GENERAL = List.of(DATA, VOLUMES, BUCKETS, PROFILE, SLOTS, STORAGE_POLICIES,

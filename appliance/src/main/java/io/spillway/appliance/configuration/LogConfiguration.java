@@ -12,16 +12,16 @@ import io.spillway.cluster.api.text.DataSize;
  * @param folder of the log files
  * @param maxSize of the files of one log together, older ones included
  */
-public record LogConfiguration(Level level, Form form, Destination messages, Destination requests, Destination audit,
+public record LogConfiguration(Level level, Format form, Destination messages, Destination requests, Destination audit,
         Path folder, DataSize maxSize) {
-    private static final DataSize LEAST = new DataSize(1 << 20);
+    private static final DataSize MIN_LOG_SIZE = new DataSize(1 << 20);
 
     /** The minimum severity of logged messages. */
     public enum Level {
         ERROR, WARN, INFO, DEBUG
     }
 
-    public enum Form {
+    public enum Format {
         TEXT, JSON
     }
 
@@ -32,9 +32,9 @@ public record LogConfiguration(Level level, Form form, Destination messages, Des
     }
 
     public LogConfiguration {
-        if (maxSize.bytes() < LEAST.bytes()) {
+        if (maxSize.bytes() < MIN_LOG_SIZE.bytes()) {
             throw new IllegalArgumentException(
-                    Keys.LOG_MAX_SIZE.name() + " is " + maxSize + "; choose at least " + LEAST);
+                    Keys.LOG_MAX_SIZE.name() + " is " + maxSize + "; choose at least " + MIN_LOG_SIZE);
         }
     }
 

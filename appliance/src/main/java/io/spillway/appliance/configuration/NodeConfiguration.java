@@ -38,7 +38,7 @@ public record NodeConfiguration(Path data, List<Path> volumes, Profile profile, 
     }
 
     /** Whether the volume is a folder inside the data directory, and so made together with it. */
-    public boolean inside(Path volume) {
+    public boolean isInsideDataDirectory(Path volume) {
         return volume.startsWith(data);
     }
 

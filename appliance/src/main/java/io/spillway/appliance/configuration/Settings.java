@@ -37,7 +37,7 @@ final class Settings {
     }
 
     <T> T get(Key<T> key) throws ConfigurationException {
-        Setting setting = given.getOrDefault(key.name(), new Setting(key.name(), key.fallback(), "the default"));
+        Setting setting = given.getOrDefault(key.name(), new Setting(key.name(), key.defaultValue(), "the default"));
         if (setting.values().size() != 1) {
             throw new ConfigurationException(
                     setting.origin() + ": " + key.name() + " takes one value, not a list of "
@@ -77,10 +77,10 @@ final class Settings {
         for (Key<?> key : Keys.ALL) {
             List<Setting> set = given.values().stream().filter(setting -> key.covers(setting.key())).toList();
             if (set.isEmpty()) {
-                all.add(new ConfigurationAnswer.Setting(key.name(), key.fallback(), "", key.fallback(), key.meaning()));
+                all.add(new ConfigurationAnswer.Setting(key.name(), key.defaultValue(), "", key.defaultValue(), key.description()));
             }
             set.forEach(setting -> all.add(new ConfigurationAnswer.Setting(setting.key(),
-                    String.join(", ", setting.values()), setting.origin(), key.fallback(), key.meaning())));
+                    String.join(", ", setting.values()), setting.origin(), key.defaultValue(), key.description())));
         }
         // Programs look settings up in this list by their earlier keys too.
         ALIASES.forEach((alias, key) -> all.stream().filter(entry -> entry.key().equals(key)).findFirst()

@@ -26,13 +26,13 @@ import io.spillway.cluster.store.StoreSettings;
 public record StoreConfiguration(StoragePolicies storagePolicies, DataSize metachunkSize, DataSize inlineMax,
         Duration idleUploads, long keptChanges, Duration longestRetention, Map<Limit, Long> accountLimits,
         int openBuckets) {
-    private static final long UNIT = 64L << 10;
+    private static final long METACHUNK_ALIGNMENT = 64L << 10;
 
     public StoreConfiguration {
         long size = metachunkSize.bytes();
-        if (size <= 0 || size > ChunkVolume.MAX_CHUNK_BYTES || size % UNIT != 0) {
+        if (size <= 0 || size > ChunkVolume.MAX_CHUNK_BYTES || size % METACHUNK_ALIGNMENT != 0) {
             throw new IllegalArgumentException("%s is %s; choose a multiple of %s, at most %s".formatted(
-                    Keys.METACHUNK_SIZE.name(), metachunkSize, new DataSize(UNIT),
+                    Keys.METACHUNK_SIZE.name(), metachunkSize, new DataSize(METACHUNK_ALIGNMENT),
                     new DataSize(ChunkVolume.MAX_CHUNK_BYTES)));
         }
         if (inlineMax.bytes() > StoreSettings.MAX_INLINE_BYTES) {
@@ -78,7 +78,7 @@ public record StoreConfiguration(StoragePolicies storagePolicies, DataSize metac
         Optional<String> named = settings.get(Keys.DEFAULT_STORAGE_POLICY);
         StoragePolicies usual = StoragePolicies.single();
         if (named.isEmpty()) {
-            return new StoragePolicies(policies, usual.standard(), usual.together());
+            return new StoragePolicies(policies, usual.standard(), usual.multiNodeDefault());
         }
         if (policies.keySet().stream().noneMatch(name -> name.value().equals(named.get()))) {
             throw new IllegalArgumentException("%s is %s, which is none of %s (%s); define it there or name another"

@@ -20,13 +20,13 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
         Optional<Path> contract,
         Optional<String> disks) {
     /** With a shorter delay, every deletion would rewrite a whole pack. */
-    private static final Duration LEAST_DEAD = Duration.ofDays(7);
-    private static final DataSize LEAST_BESIDE_CLIENTS = new DataSize(1 << 20);
+    private static final Duration MIN_COMPACTION_DELAY = Duration.ofDays(7);
+    private static final DataSize MIN_THROTTLED_RATE = new DataSize(1 << 20);
     /** The slowest restore from an archive class takes two days, and a pack is tried once a day. */
-    private static final Duration RESTORE = Duration.ofDays(3);
+    private static final Duration MAX_ARCHIVE_RESTORE_TIME = Duration.ofDays(3);
 
     public TierConfiguration {
-        Duration least = graces(garbageGrace, backupInterval).plus(LEAST_DEAD);
+        Duration least = totalGrace(garbageGrace, backupInterval).plus(MIN_COMPACTION_DELAY);
         if (eraseWithin.compareTo(least) < 0) {
             throw new IllegalArgumentException(
                     "%s is %d hours; choose at least %d, which is a week and twice the sum of %s and %s, or shorten these"
@@ -38,10 +38,10 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
             throw new IllegalArgumentException(
                     Keys.LONGEST_UPLOAD.name() + " is zero; give uploads time, such as 1d");
         }
-        if (besideClients.filter(rate -> rate.bytes() > 0 && rate.bytes() < LEAST_BESIDE_CLIENTS.bytes()).isPresent()) {
+        if (besideClients.filter(rate -> rate.bytes() > 0 && rate.bytes() < MIN_THROTTLED_RATE.bytes()).isPresent()) {
             throw new IllegalArgumentException(
                     "%s is %s, so that a pack would wait for long; write %s or more, or 0B to have all moves wait for clients"
-                            .formatted(Keys.BESIDE_CLIENTS.name(), besideClients.orElseThrow(), LEAST_BESIDE_CLIENTS));
+                            .formatted(Keys.BESIDE_CLIENTS.name(), besideClients.orElseThrow(), MIN_THROTTLED_RATE));
         }
         if (!interval.isPositive()) {
             throw new IllegalArgumentException(Keys.TIER_INTERVAL.name() + " is zero; write a duration such as 30s");
@@ -53,7 +53,7 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
     }
 
     /** Returns the combined grace periods of a deleted object and then its pack. */
-    private static Duration graces(Duration garbageGrace, Duration backupInterval) {
+    private static Duration totalGrace(Duration garbageGrace, Duration backupInterval) {
         return garbageGrace.plus(backupInterval).multipliedBy(2);
     }
 
@@ -70,18 +70,18 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
     }
 
     /** Where the adaptive rate begins. Moves then take a few hundredths of the processors. Beyond ten cores the disks are the limit. */
-    private static DataSize initialBesideClients() {
-        return new DataSize(Math.min(Runtime.getRuntime().availableProcessors(), 10) * LEAST_BESIDE_CLIENTS.bytes());
+    private static DataSize initialThrottledRate() {
+        return new DataSize(Math.min(Runtime.getRuntime().availableProcessors(), 10) * MIN_THROTTLED_RATE.bytes());
     }
 
     /** Converts these settings for the tiering engine. */
     public EngineSettings engine() {
         return new EngineSettings(parallelMoves,
-                besideClients.orElseGet(TierConfiguration::initialBesideClients).bytes(), besideClients.isEmpty(),
+                besideClients.orElseGet(TierConfiguration::initialThrottledRate).bytes(), besideClients.isEmpty(),
                 interval,
                 new MoveSettings(releaseGrace, longestUpload, MoveSettings.DEFAULT.maxAttempts(), packs()),
-                new CollectSettings(longestUpload, atMostGrace(CollectSettings.DEFAULT.retry()),
-                        atMostGrace(backupInterval), garbageGrace),
+                new CollectSettings(longestUpload, capAtGarbageGrace(CollectSettings.DEFAULT.retry()),
+                        capAtGarbageGrace(backupInterval), garbageGrace),
                 audit);
     }
 
@@ -91,11 +91,11 @@ public record TierConfiguration(Duration releaseGrace, Duration garbageGrace, Du
      */
     private PackLimits packs() {
         return new PackLimits(PackLimits.DEFAULT.bytes(), PackLimits.DEFAULT.objects(),
-                eraseWithin.minus(graces(garbageGrace, backupInterval)).minus(RESTORE));
+                eraseWithin.minus(totalGrace(garbageGrace, backupInterval)).minus(MAX_ARCHIVE_RESTORE_TIME));
     }
 
     /** Caps an interval at the garbage grace period, so that a short grace also shortens related waits. */
-    private Duration atMostGrace(Duration usual) {
+    private Duration capAtGarbageGrace(Duration usual) {
         return garbageGrace.isPositive() && garbageGrace.compareTo(usual) < 0 ? garbageGrace : usual;
     }
 }

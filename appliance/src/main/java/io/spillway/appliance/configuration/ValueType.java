@@ -77,11 +77,11 @@ record ValueType<T>(String name, Function<String, T> reader) {
         });
     }
 
-    static ValueType<Integer> number(int least, int most) {
+    static ValueType<Integer> number(int min, int max) {
         return new ValueType<>("number", text -> {
             long value = text.matches("\\d{1,18}") ? Long.parseLong(text) : -1;
-            if (value < least || value > most) {
-                throw new IllegalArgumentException("write a number from " + least + " to " + most);
+            if (value < min || value > max) {
+                throw new IllegalArgumentException("write a number from " + min + " to " + max);
             }
             return (int) value;
         });

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-import io.spillway.cluster.account.SealedTexts;
+import io.spillway.cluster.account.SealedStateStore;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -28,9 +28,9 @@ public final class AdminKeyRows implements AdminKeys.Store {
     private final AdminKeys.KeyFile file;
     private final ClusterMembership nodes;
     private final RegistryDirectory directory;
-    private final SealedTexts rows;
+    private final SealedStateStore rows;
 
-    public AdminKeyRows(AdminKeys.KeyFile file, ClusterMembership nodes, SealedTexts rows) {
+    public AdminKeyRows(AdminKeys.KeyFile file, ClusterMembership nodes, SealedStateStore rows) {
         this.file = file;
         this.nodes = nodes;
         this.directory = nodes.cluster().registry();
@@ -67,7 +67,7 @@ public final class AdminKeyRows implements AdminKeys.Store {
     public synchronized void write(String name, Optional<String> key) throws IOException {
         if (!directory.levels().current().isAtLeast(FormatLevel.V25)) {
             file.write(name, key);
-            nodes.secrets().spread();
+            nodes.secrets().replicateToMajority();
             return;
         }
         try {
@@ -82,7 +82,7 @@ public final class AdminKeyRows implements AdminKeys.Store {
     public void migrate() {
         if (Files.exists(file.path()) && directory.levels().current().isAtLeast(FormatLevel.V25)) {
             try {
-                if (directory.leads()) {
+                if (directory.isLeader()) {
                     move();
                 }
                 if (isMoved()) {
@@ -98,9 +98,9 @@ public final class AdminKeyRows implements AdminKeys.Store {
     private synchronized void move() throws IOException, ObjectStoreException {
         if (!isMoved()) {
             for (Map.Entry<String, String> key : file.read().entrySet()) {
-                rows.keep(PREFIX + key.getKey(), key.getValue());
+                rows.save(PREFIX + key.getKey(), key.getValue());
             }
-            rows.keep(MOVED, "yes");
+            rows.save(MOVED, "yes");
         }
     }
 

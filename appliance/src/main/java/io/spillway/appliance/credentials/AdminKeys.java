@@ -35,9 +35,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class AdminKeys {
     /** The name under which the token of the data directory acts. */
-    public static final String OWNER = "admin-token";
+    public static final String ROOT_TOKEN_NAME = "admin-token";
     private static final int TOKEN_BYTES = 32;
-    private static final int MOST = 1000;
+    private static final int MAX_KEYS = 1000;
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9._@-]{0,63}");
 
     private final Store store;
@@ -153,7 +153,7 @@ public final class AdminKeys {
     public record Entry(String name, Role role, Instant created) {}
 
     /** Needed only after another node has changed the file or the master key. */
-    public void readAgain() {
+    public void reload() {
         synchronized (loading) {
             try {
                 loaded = load();
@@ -167,7 +167,7 @@ public final class AdminKeys {
         Object stamp = store.stamp();
         Map<String, Entry> keys = new HashMap<>();
         store.read().forEach((name, key) -> keys.putAll(parse(name, key)));
-        keys.put(digest(owner), new Entry(OWNER, Role.OPERATOR, Instant.EPOCH));
+        keys.put(digest(owner), new Entry(ROOT_TOKEN_NAME, Role.OPERATOR, Instant.EPOCH));
         return new Loaded(stamp, keys);
     }
 
@@ -178,7 +178,7 @@ public final class AdminKeys {
 
     private Map<String, Entry> byDigest() {
         if (!loaded.stamp.equals(store.stamp())) {
-            readAgain();
+            reload();
         }
         return loaded.byDigest;
     }
@@ -190,7 +190,7 @@ public final class AdminKeys {
 
     /** All keys that were made, by name. */
     public List<Entry> list() {
-        return byDigest().values().stream().filter(entry -> !entry.name().equals(OWNER))
+        return byDigest().values().stream().filter(entry -> !entry.name().equals(ROOT_TOKEN_NAME))
                 .sorted(Comparator.comparing(Entry::name)).toList();
     }
 
@@ -200,7 +200,7 @@ public final class AdminKeys {
      * @throws IllegalArgumentException if the name is invalid or already in use
      */
     public synchronized Secret create(String name, Role role) throws IOException {
-        if (!NAME.matcher(name).matches() || name.equals(OWNER)) {
+        if (!NAME.matcher(name).matches() || name.equals(ROOT_TOKEN_NAME)) {
             throw new IllegalArgumentException(
                     "\"" + name + "\" cannot name an administration key; use up to 64 of a-z 0-9 . _ @ -");
         }
@@ -208,8 +208,8 @@ public final class AdminKeys {
             throw new IllegalArgumentException(
                     "there is an administration key " + name + " already; delete it first, or choose another name");
         }
-        if (byDigest().size() > MOST) {
-            throw new IllegalArgumentException("there are " + MOST + " administration keys; delete some first");
+        if (byDigest().size() > MAX_KEYS) {
+            throw new IllegalArgumentException("there are " + MAX_KEYS + " administration keys; delete some first");
         }
         Secret token = new Secret(AdminToken.generate(random, TOKEN_BYTES));
         store(name, Optional.of(role + " " + clock.instant().truncatedTo(ChronoUnit.SECONDS) + " " + digest(token)));
@@ -229,7 +229,7 @@ public final class AdminKeys {
         try {
             store.write(name, key);
         } finally {
-            readAgain();
+            reload();
         }
     }
 

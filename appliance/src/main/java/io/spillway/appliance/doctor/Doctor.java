@@ -39,18 +39,18 @@ import io.spillway.gateway.s3.tls.CertificateFiles;
 public final class Doctor {
     /** The store keeps this much of each disk free for itself. */
     private static final long RESERVE = 256L << 20;
-    private static final int FEW_PERCENT = 10;
+    private static final int LOW_SPACE_PERCENT = 10;
     /** Each PUT waits for a sync or two. */
     private static final Duration SLOW_SYNC = Duration.ofMillis(50);
-    private static final int SYNCS = 5;
+    private static final int SYNC_SAMPLES = 5;
     /** Open buckets, connections and chunk files of a busy node. */
-    private static final long FILES = 4096;
-    private static final Duration SOON = Duration.ofDays(30);
+    private static final long MIN_OPEN_FILE_LIMIT = 4096;
+    private static final Duration CERTIFICATE_WARNING_PERIOD = Duration.ofDays(30);
     private static final List<String> SECRETS = List.of("admin-token", "admin-keys", "credentials", "master.key");
-    private static final Set<PosixFilePermission> OTHERS = EnumSet.of(PosixFilePermission.GROUP_READ,
+    private static final Set<PosixFilePermission> NON_OWNER_PERMISSIONS = EnumSet.of(PosixFilePermission.GROUP_READ,
             PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_READ, PosixFilePermission.OTHERS_WRITE);
     /** One of these programs keeps a Linux machine's clock right. */
-    private static final List<String> TIME_KEEPERS = List.of("chronyd", "ntpd", "systemd-timesyn", "openntpd", "ptp4l");
+    private static final List<String> TIME_SERVICES = List.of("chronyd", "ntpd", "systemd-timesyn", "openntpd", "ptp4l");
 
     private final Configuration configuration;
     private final Clock clock;
@@ -67,7 +67,7 @@ public final class Doctor {
         this.processes = processes;
     }
 
-    public enum Grade {
+    public enum Severity {
         OK,
         /** The node works now, but is likely to fail later. */
         WARNING,
@@ -79,7 +79,7 @@ public final class Doctor {
      *
      * @param remedy empty if the check passed
      */
-    public record Finding(Grade grade, String what, String remedy) {}
+    public record Finding(Severity grade, String what, String remedy) {}
 
     /**
      * Runs all checks.
@@ -90,65 +90,65 @@ public final class Doctor {
         findings.clear();
         Path data = configuration.node().data();
         if (DataDirectory.isComplete(data)) {
-            secrets(data);
-            time(data);
-            disk("data directory", data);
-            configuration.node().volumes().forEach(this::volume);
+            checkSecretPermissions(data);
+            checkClock(data);
+            checkDisk("data directory", data);
+            configuration.node().volumes().forEach(this::checkVolume);
         } else {
-            bad(Grade.FAILURE, "there is no data directory at " + data,
+            recordProblem(Severity.FAILURE, "there is no data directory at " + data,
                     "name it with --data or --config, or make it: spillway node init");
         }
-        port("s3.address", configuration.s3().address(), configuration.s3().tls());
-        port("admin.address", configuration.admin().address(), configuration.admin().tls());
-        process.ifPresent(this::openFiles);
+        checkPort("s3.address", configuration.s3().address(), configuration.s3().tls());
+        checkPort("admin.address", configuration.admin().address(), configuration.admin().tls());
+        process.ifPresent(this::checkOpenFiles);
         return List.copyOf(findings);
     }
 
-    private void good(String what) {
-        findings.add(new Finding(Grade.OK, what, ""));
+    private void recordSuccess(String what) {
+        findings.add(new Finding(Severity.OK, what, ""));
     }
 
-    private void bad(Grade grade, String what, String remedy) {
+    private void recordProblem(Severity grade, String what, String remedy) {
         findings.add(new Finding(grade, what, remedy));
     }
 
-    private void secrets(Path data) {
+    private void checkSecretPermissions(Path data) {
         List<Path> open = SECRETS.stream().map(data::resolve).filter(Doctor::isOpenToOthers).toList();
         if (open.isEmpty()) {
-            good("files with secrets are private");
+            recordSuccess("files with secrets are private");
         }
-        open.forEach(file -> bad(Grade.FAILURE, "others can read or change " + file, "chmod 600 " + file));
+        open.forEach(file -> recordProblem(Severity.FAILURE, "others can read or change " + file, "chmod 600 " + file));
     }
 
     private static boolean isOpenToOthers(Path file) {
         try {
-            return Files.exists(file) && Files.getPosixFilePermissions(file).stream().anyMatch(OTHERS::contains);
+            return Files.exists(file) && Files.getPosixFilePermissions(file).stream().anyMatch(NON_OWNER_PERMISSIONS::contains);
         } catch (IOException _) {
             return false;
         }
     }
 
-    private void time(Path data) {
+    private void checkClock(Path data) {
         try {
             Instant made = DataDirectory.identityOf(data).map(NodeIdentity::created).orElse(Instant.EPOCH);
             if (clock.instant().isBefore(made)) {
-                bad(Grade.FAILURE, "the clock shows " + clock.instant() + ", before the data directory was made",
+                recordProblem(Severity.FAILURE, "the clock shows " + clock.instant() + ", before the data directory was made",
                         "set the clock; policies and request signatures depend on it");
                 return;
             }
         } catch (DataDirectoryException e) {
-            bad(Grade.FAILURE, String.valueOf(e.getMessage()), "put back the file from a copy of this data directory");
+            recordProblem(Severity.FAILURE, String.valueOf(e.getMessage()), "put back the file from a copy of this data directory");
             return;
         }
-        if (runs(TIME_KEEPERS)) {
-            good("a time service synchronizes the clock");
+        if (isAnyRunning(TIME_SERVICES)) {
+            recordSuccess("a time service synchronizes the clock");
         } else {
-            bad(Grade.WARNING, "no time service runs here, so the clock may drift",
+            recordProblem(Severity.WARNING, "no time service runs here, so the clock may drift",
                     "apt install chrony; S3 refuses clients whose clock differs by 15 minutes");
         }
     }
 
-    private boolean runs(Collection<String> names) {
+    private boolean isAnyRunning(Collection<String> names) {
         try (Stream<Path> all = Files.list(processes)) {
             return all.anyMatch(process -> {
                 try {
@@ -162,67 +162,67 @@ public final class Doctor {
         }
     }
 
-    private void volume(Path volume) {
-        if (DirectoryChunkVolume.isAt(volume)) {
-            disk("volume", volume);
+    private void checkVolume(Path volume) {
+        if (DirectoryChunkVolume.existsAt(volume)) {
+            checkDisk("volume", volume);
         } else {
-            bad(Grade.FAILURE, "there is no volume at " + volume,
+            recordProblem(Severity.FAILURE, "there is no volume at " + volume,
                     "mount its disk; if the volume is new, make it: spillway node init");
         }
     }
 
-    private void disk(String what, Path folder) {
+    private void checkDisk(String what, Path folder) {
         String name = what + " " + folder;
         try {
             FileStore store = Files.getFileStore(folder);
             long free = store.getUsableSpace();
-            String room = new DataSize(free) + " of " + new DataSize(store.getTotalSpace()) + " free";
+            String freeSpace = new DataSize(free) + " of " + new DataSize(store.getTotalSpace()) + " free";
             if (free < RESERVE) {
-                bad(Grade.FAILURE, name + ": " + room + ", so nothing new is written",
+                recordProblem(Severity.FAILURE, name + ": " + freeSpace + ", so nothing new is written",
                         "free some space or enlarge the disk; deletes still work");
-            } else if (free * 100 / store.getTotalSpace() < FEW_PERCENT) {
-                bad(Grade.WARNING, name + ": " + room,
+            } else if (free * 100 / store.getTotalSpace() < LOW_SPACE_PERCENT) {
+                recordProblem(Severity.WARNING, name + ": " + freeSpace,
                         "free some space, add a volume, or let a policy move more to a target");
             } else {
-                good(name + ": " + room);
+                recordSuccess(name + ": " + freeSpace);
             }
-            trial(name, folder);
+            testWrite(name, folder);
         } catch (IOException e) {
-            bad(Grade.FAILURE, name + " cannot be used: " + e,
+            recordProblem(Severity.FAILURE, name + " cannot be used: " + e,
                     "look at the disk and its mount (dmesg), and at who owns the folder");
         }
     }
 
     /** Writes a small file as the store does, with attributes and syncs, and removes it. */
-    private void trial(String name, Path folder) throws IOException {
+    private void testWrite(String name, Path folder) throws IOException {
         Path file = Files.createTempFile(folder, ".doctor-", ".tmp");
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             long begin = System.nanoTime();
-            for (int i = 0; i < SYNCS; i++) {
+            for (int i = 0; i < SYNC_SAMPLES; i++) {
                 channel.write(ByteBuffer.wrap(new byte[4096]));
                 channel.force(true);
             }
-            Duration sync = Duration.ofNanos((System.nanoTime() - begin) / SYNCS);
+            Duration sync = Duration.ofNanos((System.nanoTime() - begin) / SYNC_SAMPLES);
             if (sync.compareTo(SLOW_SYNC) > 0) {
-                bad(Grade.WARNING, "%s: a sync takes %d ms, and each PUT waits for it".formatted(name, sync.toMillis()),
+                recordProblem(Severity.WARNING, "%s: a sync takes %d ms, and each PUT waits for it".formatted(name, sync.toMillis()),
                         "use a faster disk or one with a protected write cache, or find out what else writes there");
             }
             UserDefinedFileAttributeView attributes = Files.getFileAttributeView(file,
                     UserDefinedFileAttributeView.class);
             attributes.write("spillway.doctor", StandardCharsets.UTF_8.encode("x"));
         } catch (UnsupportedOperationException | NullPointerException | IOException e) {
-            bad(Grade.FAILURE, name + ": files cannot be written with attributes (" + e.getMessage() + ")",
+            recordProblem(Severity.FAILURE, name + ": files cannot be written with attributes (" + e.getMessage() + ")",
                     "use ext4 or XFS, mounted for writing, and check who owns the folder");
         } finally {
             Files.deleteIfExists(file);
         }
     }
 
-    private void port(String key, HostPort address, Optional<Tls> tls) {
+    private void checkPort(String key, HostPort address, Optional<Tls> tls) {
         if (tls.isPresent()) {
-            certificate(key, tls.get());
+            checkCertificate(key, tls.get());
         } else if (isRemote(address)) {
-            bad(Grade.WARNING, key + " " + address + " speaks plain HTTP to other machines",
+            recordProblem(Severity.WARNING, key + " " + address + " speaks plain HTTP to other machines",
                     "set " + key.replace("address", "tls.certificate") + " and " + key.replace("address", "tls.key"));
         }
     }
@@ -236,9 +236,9 @@ public final class Doctor {
         }
     }
 
-    private void certificate(String key, Tls tls) {
+    private void checkCertificate(String key, Tls tls) {
         if (isOpenToOthers(tls.key())) {
-            bad(Grade.FAILURE, "others can read or change the TLS key " + tls.key(), "chmod 600 " + tls.key());
+            recordProblem(Severity.FAILURE, "others can read or change the TLS key " + tls.key(), "chmod 600 " + tls.key());
         }
         try (CertificateFiles files = CertificateFiles.open(tls.certificate(), tls.key())) {
             X509Certificate certificate = files.current();
@@ -247,33 +247,33 @@ public final class Doctor {
             String what = "the certificate of " + key + " expires on " + end;
             String remedy = "put a new one into " + tls.certificate() + "; it is loaded without a restart";
             if (left.isNegative()) {
-                bad(Grade.FAILURE, "the certificate of " + key + " expired on " + end, remedy);
-            } else if (left.compareTo(SOON) < 0) {
-                bad(Grade.WARNING, what, remedy);
+                recordProblem(Severity.FAILURE, "the certificate of " + key + " expired on " + end, remedy);
+            } else if (left.compareTo(CERTIFICATE_WARNING_PERIOD) < 0) {
+                recordProblem(Severity.WARNING, what, remedy);
             } else {
-                good(what);
+                recordSuccess(what);
             }
         } catch (CertificateException e) {
-            bad(Grade.FAILURE, key + ": " + e.getMessage(), "put a certificate and its key in PEM form there");
+            recordProblem(Severity.FAILURE, key + ": " + e.getMessage(), "put a certificate and its key in PEM form there");
         }
     }
 
-    private void openFiles(long process) {
+    private void checkOpenFiles(long process) {
         Path of = processes.resolve(Long.toString(process));
         try (Stream<Path> open = Files.list(of.resolve("fd"))) {
             long count = open.count();
-            long most = Files.readAllLines(of.resolve("limits")).stream()
+            long limit = Files.readAllLines(of.resolve("limits")).stream()
                     .filter(line -> line.startsWith("Max open files")).map(line -> line.split(" +", -1)[3])
                     .mapToLong(word -> word.equals("unlimited") ? Long.MAX_VALUE : Long.parseLong(word)).findFirst()
                     .orElse(Long.MAX_VALUE);
-            if (most < FILES || count > most / 10 * 8) {
-                bad(Grade.WARNING, "the appliance has opened %d files and may open %d".formatted(count, most),
+            if (limit < MIN_OPEN_FILE_LIMIT || count > limit / 10 * 8) {
+                recordProblem(Severity.WARNING, "the appliance has opened %d files and may open %d".formatted(count, limit),
                         "raise the limit (LimitNOFILE= of its unit, or ulimit -n) to 65536 and restart it");
             } else {
-                good("the appliance has opened %d of %d files".formatted(count, most));
+                recordSuccess("the appliance has opened %d of %d files".formatted(count, limit));
             }
         } catch (IOException | NumberFormatException _) {
-            bad(Grade.WARNING, "the open files of process " + process + " cannot be counted",
+            recordProblem(Severity.WARNING, "the open files of process " + process + " cannot be counted",
                     "run this as the user of the appliance, or as root");
         }
     }

@@ -105,7 +105,7 @@ public class FunctionController {
             throws FunctionException, ObjectStoreException {
         var id = new FunctionId(TenantFilter.account(request, function.account()),
                 Parameter.read(name -> name, function.name()));
-        byte[] wasm = uploads.take(id.account(), NewFunction.list(function.parts(), List.of()),
+        byte[] wasm = uploads.assemble(id.account(), NewFunction.list(function.parts(), List.of()),
                 decode(Objects.requireNonNullElse(function.module(), "")));
         FunctionVersion old = catalog.functions().get(id);
         if (FunctionVersion.DAMAGED.equals(old) && function.on() == null) {
@@ -113,7 +113,7 @@ public class FunctionController {
                     "the settings of function " + id + " are damaged; give all of them again, including the triggers");
         }
         return activate(id,
-                registry.deploy(id, wasm, function.over(old == null ? FunctionSettings.DEFAULT : old.settings())));
+                registry.deploy(id, wasm, function.mergeInto(old == null ? FunctionSettings.DEFAULT : old.settings())));
     }
 
     /** A function's settings and resource use. */

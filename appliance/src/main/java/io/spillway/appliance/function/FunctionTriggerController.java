@@ -150,7 +150,7 @@ public class FunctionTriggerController {
                 batch.total().objects(), batch.total().bytes(), batch.checkpoint().succeeded(),
                 batch.checkpoint().failed(),
                 batch.tiered().entrySet().stream()
-                        .map(target -> recalls.reading(target.getKey(), target.getValue().objects(),
+                        .map(target -> recalls.estimateReads(target.getKey(), target.getValue().objects(),
                                 target.getValue().bytes()))
                         .map(reads -> new FunctionBatchAnswer.TieredReads(reads.target(), reads.objects(),
                                 reads.bytes(), reads.restores() > 0, reads.cost(), reads.complete(), reads.currency()))

@@ -28,7 +28,7 @@ record NewFunction(@Nullable String name, @Nullable String account, @Nullable Li
         @Nullable String filter, @Nullable String role, @Nullable Map<String, String> environment,
         @Nullable List<String> hosts, @Nullable String memory,
         @Nullable String timeout, @Nullable String maxOutput, @Nullable Integer retries) {
-    FunctionSettings over(FunctionSettings old) {
+    FunctionSettings mergeInto(FunctionSettings old) {
         Map<String, String> variables = new HashMap<>(old.environment());
         variables.putAll(environment == null ? Map.of() : environment);
         variables.values().removeIf(value -> value == null || value.isEmpty());

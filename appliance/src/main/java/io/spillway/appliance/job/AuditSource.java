@@ -6,7 +6,7 @@ import java.util.Optional;
 import io.micronaut.context.BeanProvider;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.job.JobOrder;
+import io.spillway.cluster.api.job.RecurringJobSettings;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
@@ -38,16 +38,16 @@ record AuditSource(TieringEngine engine, BeanProvider<ClusterNode> node) impleme
     private JobView view(AuditReport report) {
         String target = NamespaceName.local(report.target());
         AuditJobs jobs = engine.auditor().jobs();
-        Optional<JobOrder> order = jobs.findOrder(AuditJobs.id(report.target()));
+        Optional<RecurringJobSettings> order = jobs.findOrder(AuditJobs.id(report.target()));
         JobView view = new JobView("audit:" + target, "audit", "target " + target,
-                order.filter(JobOrder::isPaused).isPresent()
+                order.filter(RecurringJobSettings::isPaused).isPresent()
                         ? JobState.PAUSED
                         : report.over() ? JobState.DONE : JobState.RUNNING)
                 .begun(report.began().orElseThrow()).done(report.count(AuditReport.Figure.OBJECTS), "remote object")
-                .problem(order.flatMap(JobOrder::problem).or(report::waits))
+                .problem(order.flatMap(RecurringJobSettings::problem).or(report::waits))
                 .blockedIf(jobs.isBlocked(AuditJobs.id(report.target()))).pausable(paused -> {
                     node.get().registry().levels().require(FormatLevel.V25, "pausing an audit");
-                    jobs.order(AuditJobs.id(report.target()), paused, 0);
+                    jobs.configure(AuditJobs.id(report.target()), paused, 0);
                 });
         report.troubles().forEach(trouble -> view.failures(trouble.objects(),
                 "remote objects that are " + JobView.name(trouble.cause())));

@@ -111,7 +111,7 @@ class BackgroundJobController {
 
     private BackgroundJobAnswer change(JobView before, JobView.Change change) throws Exception {
         try {
-            change.make();
+            change.apply();
         } catch (Refused | IllegalArgumentException e) {
             throw new HttpStatusException(HttpStatus.CONFLICT, e.getMessage());
         }

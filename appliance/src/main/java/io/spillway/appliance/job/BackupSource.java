@@ -24,7 +24,7 @@ record BackupSource(BackupScheduler backups) implements JobSource {
     private JobView view(BackupRun run) {
         boolean endedEarly = run.state() == JobState.DONE && run.problem().isPresent();
         return JobView
-                .of(backups, endedEarly ? run.in(JobState.FAILED, run.problem()) : run, run.id(), "backup",
+                .of(backups, endedEarly ? run.withState(JobState.FAILED, run.problem()) : run, run.id(), "backup",
                         "to " + NamespaceName.local(run.target()))
                 .done(run.sent() + run.unchanged(), "bucket")
                 .failures(run.failures().stream().map(failure -> "bucket " + failure.bucket() + ": " + failure.reason())

@@ -35,7 +35,7 @@ record BucketMoveSource(ClusterMembership nodes) implements JobSource {
                                 ? JobState.CANCELLING
                                 : JobState.RUNNING)
                         .problem(move.problem()).blockedIf(move.problem().isPresent())
-                        .on(JobAction.CANCEL, () -> groups.moves().request(bucket.ref(), groups.groupOf(bucket.ref())),
+                        .allowAction(JobAction.CANCEL, () -> groups.moves().request(bucket.ref(), groups.groupOf(bucket.ref())),
                                 JobState.RUNNING))
                 .stream()).toList();
     }

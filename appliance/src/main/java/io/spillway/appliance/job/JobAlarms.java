@@ -26,7 +26,7 @@ public final class JobAlarms {
     /** A change of leader or a restarted node blocks a job for less than this. */
     private static final Duration GRACE = Duration.ofSeconds(20);
     /** A failed job cannot be resumed, so its alarm ends after a weekend, or when the job is repeated. */
-    private static final Duration FAILURE_SHOWN = Duration.ofDays(3);
+    private static final Duration FAILURE_ALARM_DURATION = Duration.ofDays(3);
     /** These kinds raise alarms that say more. */
     private static final Set<String> WITH_OWN_ALARMS = Set.of("import", "export", "backup", "salvage", "policy");
 
@@ -35,7 +35,7 @@ public final class JobAlarms {
     private final AlarmBook alarms;
     private final Clock clock;
     /** When each listed job was last seen neither blocked nor failed, by the subject of its alarm. */
-    private final Map<String, Instant> lastInOrder = new HashMap<>();
+    private final Map<String, Instant> lastHealthy = new HashMap<>();
 
     JobAlarms(List<JobSource> sources, AlarmBook alarms, Clock clock) {
         this.allSources = sources;
@@ -46,7 +46,7 @@ public final class JobAlarms {
 
     /** Checks the jobs of these namespaces, and clears the alarms of all other jobs. */
     public void check(Collection<NamespaceName> namespaces) {
-        Set<String> gone = new HashSet<>(lastInOrder.keySet());
+        Set<String> gone = new HashSet<>(lastHealthy.keySet());
         for (NamespaceName namespace : namespaces) {
             for (JobSource source : sources) {
                 try {
@@ -63,7 +63,7 @@ public final class JobAlarms {
             allSources.forEach(source -> source.unreadable().forEach(job -> gone.remove(raiseUnreadable(job))));
         }
         gone.forEach(alarms::clear);
-        lastInOrder.keySet().removeAll(gone);
+        lastHealthy.keySet().removeAll(gone);
     }
 
     /** Takes jobs newest first, and returns the subjects of all of them. */
@@ -77,11 +77,11 @@ public final class JobAlarms {
             String title = job.kind() + " (" + job.title() + ")";
             boolean failed = titles.add(title) && view.state() == JobState.FAILED;
             if (!failed && !view.isBlocked()) {
-                lastInOrder.put(subject, now);
+                lastHealthy.put(subject, now);
             }
-            Instant since = lastInOrder.computeIfAbsent(subject,
+            Instant since = lastHealthy.computeIfAbsent(subject,
                     _ -> failed ? Objects.requireNonNullElse(job.begun(), now) : now);
-            if (failed ? now.isBefore(since.plus(FAILURE_SHOWN)) : now.isAfter(since.plus(GRACE))) {
+            if (failed ? now.isBefore(since.plus(FAILURE_ALARM_DURATION)) : now.isAfter(since.plus(GRACE))) {
                 alarms.raise(subject, "%s %s: %s. See: spillway job show %s".formatted(title,
                         failed ? "has failed" : "is blocked", job.problem(), job.id()));
             } else {
@@ -95,7 +95,7 @@ public final class JobAlarms {
     /** Raises an alarm that lasts as long as the job's row is unreadable, and returns its subject. */
     private String raiseUnreadable(JobView job) {
         String subject = "job " + job.id();
-        lastInOrder.putIfAbsent(subject, clock.instant());
+        lastHealthy.putIfAbsent(subject, clock.instant());
         alarms.raise(subject, job.answer(List.of()).problem() + ". To delete it: spillway job cancel " + job.id());
         return subject;
     }

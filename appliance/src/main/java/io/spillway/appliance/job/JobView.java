@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class JobView {
     /** Throws the feature's own refusal if the job has changed since the snapshot. */
     interface Change {
-        void make() throws Exception;
+        void apply() throws Exception;
     }
 
     interface Pause {
@@ -73,7 +73,7 @@ final class JobView {
         JobView view = new JobView(id, kind, title, job.state()).begun(job.begun()).problem(job.problem())
                 .blockedIf(runner.isBlocked(job.id()));
         Stream.of(JobAction.values())
-                .filter(action -> runner.outcome(job, action).filter(next -> next != job.state()).isPresent())
+                .filter(action -> runner.stateAfter(job, action).filter(next -> next != job.state()).isPresent())
                 .forEach(action -> view.actions.put(action, () -> runner.control(job.id(), action)));
         return view;
     }
@@ -84,7 +84,7 @@ final class JobView {
         runner.unreadable().forEach((id, error) -> {
             var view = new JobView(UNREADABLE + error.row().replace('/', ':'), kind, "unreadable row " + error.row(),
                     JobState.FAILED);
-            views.add(view.problem(Optional.ofNullable(error.getMessage())).on(JobAction.CANCEL, () -> {
+            views.add(view.problem(Optional.ofNullable(error.getMessage())).allowAction(JobAction.CANCEL, () -> {
                 runner.deleteUnreadable(id);
                 view.state = JobState.CANCELLED;
                 view.problem = null;
@@ -167,7 +167,7 @@ final class JobView {
     }
 
     /** Offers an action if the job is in one of these states. */
-    JobView on(JobAction action, Change change, JobState... states) {
+    JobView allowAction(JobAction action, Change change, JobState... states) {
         if (List.of(states).contains(state)) {
             actions.put(action, change);
         }
@@ -176,8 +176,8 @@ final class JobView {
 
     /** Recurring work can be paused between its passes too. */
     JobView pausable(Pause pause) {
-        return on(JobAction.PAUSE, () -> pause.set(true), JobState.IDLE, JobState.RUNNING, JobState.DONE)
-                .on(JobAction.RESUME, () -> pause.set(false), JobState.PAUSED);
+        return allowAction(JobAction.PAUSE, () -> pause.set(true), JobState.IDLE, JobState.RUNNING, JobState.DONE)
+                .allowAction(JobAction.RESUME, () -> pause.set(false), JobState.PAUSED);
     }
 
     JobView limit(long bytesPerSecond, RateLimit change) {
@@ -187,7 +187,7 @@ final class JobView {
     }
 
     /** Names what to do instead of an action that this kind lacks. */
-    JobView otherwise(String advice) {
+    JobView withAlternative(String advice) {
         alternative = "; " + advice;
         return this;
     }
@@ -200,7 +200,7 @@ final class JobView {
             case CANCEL -> state == JobState.CANCELLING || state == JobState.CANCELLED;
         };
         if (!already) {
-            Optional.ofNullable(actions.get(action)).orElseThrow(() -> refusal(name(action))).make();
+            Optional.ofNullable(actions.get(action)).orElseThrow(() -> refusal(name(action))).apply();
         }
     }
 

@@ -25,14 +25,14 @@ record ProtectionSource(RollbackJobs rollbacks, TieringEngine engine) implements
         return Stream.concat(
                 rollbacks.list().stream().filter(job -> namespace.contains(job.selection().bucket().value()))
                         .map(this::view),
-                engine.protector().copies().list().stream().filter(job -> namespace.contains(job.bucket().value()))
+                engine.protector().copyJobs().list().stream().filter(job -> namespace.contains(job.bucket().value()))
                         .map(this::view))
                 .toList();
     }
 
     private JobView view(Rollback job) {
         Rollback.Selection what = job.selection();
-        String title = what.bucket().local()
+        String title = what.bucket().localName()
                 + (what.prefix().isEmpty() ? "" : (what.exact() ? ", key " : ", prefix ") + Shell.quote(what.prefix()))
                 + " to "
                 + what.moment();
@@ -52,8 +52,8 @@ record ProtectionSource(RollbackJobs rollbacks, TieringEngine engine) implements
     private JobView view(CopyJobs.Job job) {
         String kind = JobView.name(job.kind());
         boolean fetches = job.kind() == CopyJobs.Kind.REFETCH;
-        return JobView.of(engine.protector().copies(), job, kind + ":" + job.bucket().local(), kind,
-                (fetches ? "local copies of " : "protecting copies of ") + job.bucket().local())
+        return JobView.of(engine.protector().copyJobs(), job, kind + ":" + job.bucket().localName(), kind,
+                (fetches ? "local copies of " : "protecting copies of ") + job.bucket().localName())
                 .done(job.seen(), "object")
                 .failures(job.failed(),
                         fetches
@@ -64,6 +64,6 @@ record ProtectionSource(RollbackJobs rollbacks, TieringEngine engine) implements
     @Override
     public List<JobView> unreadable() {
         return Stream.concat(JobView.unreadable(rollbacks, "rollback").stream(),
-                JobView.unreadable(engine.protector().copies(), "refetch").stream()).toList();
+                JobView.unreadable(engine.protector().copyJobs(), "refetch").stream()).toList();
     }
 }

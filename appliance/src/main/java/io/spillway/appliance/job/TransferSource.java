@@ -41,7 +41,7 @@ record TransferSource(TransferRequests requests) implements JobSource {
                 .findings(job.state() == JobState.READY ? now.plan().warnings() : List.of());
         return job.state().isOver()
                 ? view
-                : view.limit(job.rate(), rate -> jobs.limit(job.id(), TransferRequests.rate(rate)));
+                : view.limit(job.rate(), rate -> jobs.setRateLimit(job.id(), TransferRequests.rate(rate)));
     }
 
     @Override

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 import io.micronaut.context.annotation.Requires;
-import io.spillway.cluster.api.job.JobOrder;
+import io.spillway.cluster.api.job.RecurringJobSettings;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
@@ -18,7 +18,7 @@ import io.spillway.cluster.upkeep.EncryptionJob;
 import io.spillway.cluster.upkeep.Job;
 import io.spillway.cluster.upkeep.Repair;
 import io.spillway.cluster.upkeep.UpkeepJobs;
-import io.spillway.cluster.upkeep.Verification;
+import io.spillway.cluster.upkeep.ChunkScrubber;
 import io.spillway.membership.ClusterMembership;
 import jakarta.inject.Singleton;
 
@@ -27,7 +27,7 @@ import jakarta.inject.Singleton;
 @Requires(beans = ClusterMembership.class)
 record UpkeepSource(ClusterMembership nodes) implements JobSource {
     private static final Map<String, String> TITLES = Map.of(Repair.NAME, "missing and misplaced chunks",
-            Verification.NAME, "the checksums of all chunks",
+            ChunkScrubber.NAME, "the checksums of all chunks",
             Balancer.NAME, "data across disks and nodes", EncryptionJob.NAME, "existing objects");
 
     @Override
@@ -53,12 +53,12 @@ record UpkeepSource(ClusterMembership nodes) implements JobSource {
 
     private JobView view(String name, Job.Progress here) {
         UpkeepJobs upkeep = nodes.cluster().upkeep();
-        JobOrder order = upkeep.findOrder(name).orElseThrow();
+        RecurringJobSettings order = upkeep.findOrder(name).orElseThrow();
         boolean repairs = name.equals(Repair.NAME);
-        List<Job.Progress> runs = repairs ? nodes.cluster().repair().counted().stream().toList() : runs(name, here);
+        List<Job.Progress> runs = repairs ? nodes.cluster().repair().lastCompletedPass().stream().toList() : runs(name, here);
         ToLongFunction<String> sum = what -> runs.stream().mapToLong(run -> run.count(what)).sum();
         // Repair takes many passes, and one from before the last change of nodes or volumes proves nothing.
-        long left = repairs ? sum.applyAsLong(Repair.WAITING) + sum.applyAsLong(Repair.LEAVING) : 0;
+        long left = repairs ? sum.applyAsLong(Repair.DEGRADED) + sum.applyAsLong(Repair.MISPLACED) : 0;
         boolean unfinished = repairs && !nodes.cluster().conscience().hasOneVolume() && (runs.isEmpty() || left > 0);
         JobState unpaused = unfinished
                 ? JobState.RUNNING
@@ -68,14 +68,14 @@ record UpkeepSource(ClusterMembership nodes) implements JobSource {
         JobView view = new JobView(name, "upkeep", TITLES.getOrDefault(name, name),
                 order.isPaused() ? JobState.PAUSED : unpaused)
                 .failures(sum.applyAsLong(Repair.LOST) + sum.applyAsLong("damaged"), "chunks that are lost or damaged")
-                .failures(repairs ? 0 : sum.applyAsLong(Repair.WAITING), "left for the next pass")
+                .failures(repairs ? 0 : sum.applyAsLong(Repair.DEGRADED), "left for the next pass")
                 .findings(left == 0 ? List.of() : List.of("chunks to rebuild or move: %,d".formatted(left)))
-                .failures(sum.applyAsLong(Job.UNREAD), "buckets that could not be read")
+                .failures(sum.applyAsLong(Job.UNREADABLE_BUCKETS), "buckets that could not be read")
                 .failures(sum.applyAsLong(EncryptionJob.VERSIONED), "unencrypted versions in versioned buckets")
                 .failures(sum.applyAsLong(EncryptionJob.TIERED), "tiered objects without server-side encryption")
                 .problem(order.problem()).blockedIf(upkeep.isBlocked(name))
-                .pausable(paused -> upkeep.order(name, paused, order.bytesPerSecond()))
-                .limit(order.bytesPerSecond(), rate -> upkeep.order(name, order.isPaused(), rate));
+                .pausable(paused -> upkeep.configure(name, paused, order.bytesPerSecond()))
+                .limit(order.bytesPerSecond(), rate -> upkeep.configure(name, order.isPaused(), rate));
         runs.stream().map(Job.Progress::begun).max(Comparator.naturalOrder())
                 .ifPresent(begun -> view.begun(begun).done(sum.applyAsLong(Repair.EXAMINED),
                         name.equals(EncryptionJob.NAME) ? "object" : "chunk"));
@@ -85,9 +85,9 @@ record UpkeepSource(ClusterMembership nodes) implements JobSource {
     /** Each node scrubs and balances its own chunks. Only the leader encrypts. */
     private List<Job.Progress> runs(String name, Job.Progress here) {
         Map<NodeId, Job.Progress> runs = new HashMap<>();
-        if (name.equals(Verification.NAME) || name.equals(Balancer.NAME)) {
+        if (name.equals(ChunkScrubber.NAME) || name.equals(Balancer.NAME)) {
             runs.putAll(Job.progress(nodes.cluster().registry(), name));
-            runs.keySet().removeIf(nodes.cluster().conscience()::isGone);
+            runs.keySet().removeIf(nodes.cluster().conscience()::isRemoved);
         }
         runs.put(nodes.self(), here);
         return runs.values().stream().filter(run -> !run.reason().isEmpty()).toList();

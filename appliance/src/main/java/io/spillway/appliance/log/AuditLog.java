@@ -22,7 +22,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.Appender;
 import io.spillway.admin.AuditAnswer;
-import io.spillway.appliance.log.LineEncoder.Line;
+import io.spillway.appliance.log.LineEncoder.StructuredEntry;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,10 +43,10 @@ public final class AuditLog {
      * Returns whether the queue can accept another entry. If not, the change must be refused, so that none goes
      * unrecorded.
      */
-    public static boolean hasRoom() {
+    public static boolean hasCapacity() {
         Iterator<Appender<ILoggingEvent>> appenders = ((ch.qos.logback.classic.Logger) LOG).iteratorForAppenders();
         while (appenders.hasNext()) {
-            if (appenders.next() instanceof QueuedAppender queue && !queue.hasRoom()) {
+            if (appenders.next() instanceof QueuedAppender queue && !queue.hasCapacity()) {
                 return false;
             }
         }
@@ -54,7 +54,7 @@ public final class AuditLog {
     }
 
     /**
-     * Writes a line, and returns it as {@link #last} will read it.
+     * Writes a line, and returns it as {@link #readLatest} will read it.
      *
      * @param who the name of the administration key
      * @param what method and route
@@ -79,12 +79,12 @@ public final class AuditLog {
      * The newest lines of the log in this folder, newest first, at most so many; none if there is no log yet. They are read
      * back from either form, and what {@link LineEncoder} escapes stays escaped but for quotes.
      */
-    public static List<AuditAnswer.Change> last(Path folder, int most) throws IOException {
+    public static List<AuditAnswer.Change> readLatest(Path folder, int limit) throws IOException {
         List<AuditAnswer.Change> changes = new ArrayList<>();
         for (String file : List.of(FILE, FILE + ".1")) {
-            if (changes.size() < most && Files.isRegularFile(folder.resolve(file))) {
+            if (changes.size() < limit && Files.isRegularFile(folder.resolve(file))) {
                 tail(folder.resolve(file)).lines().toList().reversed().stream().map(AuditLog::read)
-                        .flatMap(Optional::stream).limit(most - changes.size()).forEach(changes::add);
+                        .flatMap(Optional::stream).limit(limit - changes.size()).forEach(changes::add);
             }
         }
         return changes;
@@ -125,7 +125,7 @@ public final class AuditLog {
                 values.getOrDefault("client", ""), null));
     }
 
-    private record Change(String who, String what, Map<String, String> on, int status, String client) implements Line {
+    private record Change(String who, String what, Map<String, String> on, int status, String client) implements StructuredEntry {
         @Override
         public Map<String, Object> values() {
             Map<String, Object> values = new LinkedHashMap<>();

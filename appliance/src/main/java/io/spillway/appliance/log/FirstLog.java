@@ -8,7 +8,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import io.spillway.appliance.configuration.LogConfiguration.Form;
+import io.spillway.appliance.configuration.LogConfiguration.Format;
 
 /**
  * The log of each command, and of an appliance until it opens its {@link Logs}. Logback finds this as a service. To read the same from XML,
@@ -19,7 +19,7 @@ public final class FirstLog extends ContextAwareBase implements Configurator {
     public ExecutionStatus configure(LoggerContext logs) {
         Logger root = logs.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
-        root.addAppender(Logs.started(logs, new ConsoleAppender<>(), Logs.MESSAGES, Form.TEXT, true));
+        root.addAppender(Logs.startAppender(logs, new ConsoleAppender<>(), Logs.MESSAGES, Format.TEXT, true));
         logs.getLogger("io.spillway").setLevel(Level.INFO);
         // This logger duplicates bind failures, which startup already reports in one line.
         logs.getLogger("io.micronaut.http.server.netty.NettyHttpServer").setLevel(Level.OFF);

@@ -26,7 +26,7 @@ final class LineEncoder extends EncoderBase<ILoggingEvent> {
     public byte[] encode(ILoggingEvent event) {
         StringBuilder line = new StringBuilder(256);
         Object[] arguments = event.getArgumentArray();
-        Map<String, Object> values = arguments != null && arguments.length == 1 && arguments[0] instanceof Line made
+        Map<String, Object> values = arguments != null && arguments.length == 1 && arguments[0] instanceof StructuredEntry made
                 ? made.values()
                 : Map.of();
         if (json) {
@@ -138,7 +138,7 @@ final class LineEncoder extends EncoderBase<ILoggingEvent> {
     }
 
     /** A structured log entry. The writer thread builds its fields, so they add no request latency. */
-    interface Line {
+    interface StructuredEntry {
         /** Returns the fields in output order, as strings or numbers. */
         Map<String, Object> values();
     }

@@ -21,7 +21,7 @@ import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 import io.spillway.appliance.configuration.LogConfiguration;
 import io.spillway.appliance.configuration.LogConfiguration.Destination;
-import io.spillway.appliance.configuration.LogConfiguration.Form;
+import io.spillway.appliance.configuration.LogConfiguration.Format;
 import org.slf4j.LoggerFactory;
 
 /** The logs of an appliance while it serves; before and after, messages go to stderr as for any command. */
@@ -51,8 +51,8 @@ public final class Logs implements AutoCloseable {
         QueuedAppender messages = logs.appender(MESSAGES, "spillway.log", configuration.messages());
         root.detachAndStopAllAppenders();
         root.addAppender(messages);
-        logs.direct("requests", RequestLog.NAME, configuration.requests());
-        logs.direct("audit", AuditLog.NAME, configuration.audit());
+        logs.routeLogger("requests", RequestLog.NAME, configuration.requests());
+        logs.routeLogger("audit", AuditLog.NAME, configuration.audit());
         return logs;
     }
 
@@ -70,10 +70,10 @@ public final class Logs implements AutoCloseable {
         }
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.detachAndStopAllAppenders();
-        root.addAppender(started(new ConsoleAppender<>(), MESSAGES, true));
+        root.addAppender(startAppender(new ConsoleAppender<>(), MESSAGES, true));
     }
 
-    private void direct(String log, String loggerName, Destination destination) throws IOException {
+    private void routeLogger(String log, String loggerName, Destination destination) throws IOException {
         Logger logger = context.getLogger(loggerName);
         logger.setAdditive(false);
         if (destination == Destination.OFF) {
@@ -87,7 +87,7 @@ public final class Logs implements AutoCloseable {
     private QueuedAppender appender(String log, String file, Destination destination) throws IOException {
         OutputStreamAppender<ILoggingEvent> target = destination == Destination.FILE
                 ? file(log, file)
-                : started(new ConsoleAppender<>(), log, false);
+                : startAppender(new ConsoleAppender<>(), log, false);
         QueuedAppender appender = new QueuedAppender(target);
         appender.setContext(context);
         appender.start();
@@ -119,16 +119,16 @@ public final class Logs implements AutoCloseable {
         full.start();
         appender.setRollingPolicy(old);
         appender.setTriggeringPolicy(full);
-        return started(appender, log, false);
+        return startAppender(appender, log, false);
     }
 
-    private <A extends OutputStreamAppender<ILoggingEvent>> A started(A appender, String log, boolean flush) {
-        return started(context, appender, log, configuration.form(), flush);
+    private <A extends OutputStreamAppender<ILoggingEvent>> A startAppender(A appender, String log, boolean flush) {
+        return startAppender(context, appender, log, configuration.form(), flush);
     }
 
-    static <A extends OutputStreamAppender<ILoggingEvent>> A started(LoggerContext context, A appender, String log,
-            Form form, boolean flush) {
-        LineEncoder encoder = new LineEncoder(form == Form.JSON);
+    static <A extends OutputStreamAppender<ILoggingEvent>> A startAppender(LoggerContext context, A appender, String log,
+            Format form, boolean flush) {
+        LineEncoder encoder = new LineEncoder(form == Format.JSON);
         encoder.setContext(context);
         encoder.start();
         if (appender instanceof ConsoleAppender<?> console) {

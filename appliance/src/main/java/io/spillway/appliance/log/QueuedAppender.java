@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.LongAdder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
-import io.spillway.appliance.log.LineEncoder.Line;
+import io.spillway.appliance.log.LineEncoder.StructuredEntry;
 
 /**
  * Takes events into a bounded queue and writes them on a thread of its own. When the queue is full, because a disk or a
@@ -19,9 +19,9 @@ import io.spillway.appliance.log.LineEncoder.Line;
  */
 final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     /** Half a second of 16,000 requests a second, or 4 MiB. */
-    private static final int MOST = 8192;
+    private static final int QUEUE_CAPACITY = 8192;
     /** Lines are batched for this long, so that they share one wake-up and system call. */
-    private static final long GATHER_MILLIS = 50;
+    private static final long BATCH_DELAY_MILLIS = 50;
     private static final long STOP_MILLIS = 2000;
     /**
      * The reserve exceeds the admin port's connection limit, since each connection may have a change in progress that
@@ -30,7 +30,7 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final int RESERVE = 1024;
 
     private final OutputStreamAppender<ILoggingEvent> target;
-    private final BlockingQueue<ILoggingEvent> queue = new ArrayBlockingQueue<>(MOST);
+    private final BlockingQueue<ILoggingEvent> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
     private final LongAdder dropped = new LongAdder();
     private final Thread writer;
 
@@ -49,7 +49,7 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     @Override
     protected void append(ILoggingEvent event) {
         Object[] arguments = event.getArgumentArray();
-        if (arguments == null || arguments.length != 1 || !(arguments[0] instanceof Line)) {
+        if (arguments == null || arguments.length != 1 || !(arguments[0] instanceof StructuredEntry)) {
             // Arguments may change before they are written, but a structured entry is immutable.
             event.prepareForDeferredProcessing();
         }
@@ -59,7 +59,7 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
     }
 
     /** Returns whether the queue has capacity for the entries of requests that start now. */
-    boolean hasRoom() {
+    boolean hasCapacity() {
         return queue.remainingCapacity() > RESERVE;
     }
 
@@ -88,15 +88,15 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
             try {
                 batch.add(queue.take());
                 queue.drainTo(batch);
-                pass(batch);
-                TimeUnit.MILLISECONDS.sleep(GATHER_MILLIS);
+                writeBatch(batch);
+                TimeUnit.MILLISECONDS.sleep(BATCH_DELAY_MILLIS);
             } catch (InterruptedException _) {
                 // Stopping: what is queued is still written, then the loop ends.
             }
         }
     }
 
-    private void pass(List<ILoggingEvent> batch) {
+    private void writeBatch(List<ILoggingEvent> batch) {
         batch.forEach(target::doAppend);
         batch.clear();
         try {

@@ -3,7 +3,7 @@ package io.spillway.appliance.log;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-import io.spillway.appliance.log.LineEncoder.Line;
+import io.spillway.appliance.log.LineEncoder.StructuredEntry;
 import io.spillway.gateway.s3.http.RequestObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,11 +21,11 @@ public final class RequestLog implements RequestObserver {
     }
 
     @Override
-    public void ended(Request request) {
-        LOG.info("request", new Ended(request, common));
+    public void onRequestFinished(Request request) {
+        LOG.info("request", new RequestEntry(request, common));
     }
 
-    private record Ended(Request request, Map<String, String> common) implements Line {
+    private record RequestEntry(Request request, Map<String, String> common) implements StructuredEntry {
         @Override
         public Map<String, Object> values() {
             Map<String, Object> values = new LinkedHashMap<>();

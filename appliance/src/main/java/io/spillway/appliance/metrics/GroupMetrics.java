@@ -16,7 +16,7 @@ final class GroupMetrics {
     static void register(MeterRegistry registry, Groups groups, Predicate<NodeId> reachable) {
         gauge(registry, "groups", "Raft groups that hold metadata, the root included.",
                 () -> Math.max(1, groups.map().groups().size()));
-        gauge(registry, "groups.led", "Metadata groups that this node leads.", () -> groups.led().size());
+        gauge(registry, "groups.led", "Metadata groups that this node leads.", () -> groups.ledTerms().size());
         gauge(registry, "groups.changing", "Metadata groups that are changing their members.",
                 () -> groups.map().groups().stream().filter(GroupMap.Group::changing).count());
         gauge(registry, "groups.tolerance",

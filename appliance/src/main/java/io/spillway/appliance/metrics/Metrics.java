@@ -44,7 +44,7 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     private static final String OPERATION = "operation";
     private static final String NO_OPERATION = "none";
     /** The histogram spans from a small GET to a typical client timeout. */
-    private static final Duration[] BUCKETS = List.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 10_000, 60_000)
+    private static final Duration[] LATENCY_BUCKETS = List.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1000, 2500, 10_000, 60_000)
             .stream().map(Duration::ofMillis).toArray(Duration[]::new);
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -58,10 +58,10 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     private final Counter functionWrites;
     private final List<Timer> functionRuns;
     /** The meters of each S3 operation, which bounds this map. */
-    private final Map<String, Requests> requests = new ConcurrentHashMap<>();
+    private final Map<String, OperationMeters> requests = new ConcurrentHashMap<>();
     private final Map<Map.Entry<String, Integer>, Counter> swiftRequests = new ConcurrentHashMap<>();
 
-    private record Requests(Timer time, Counter received, Counter sent, Map<Integer, Counter> byStatus) {}
+    private record OperationMeters(Timer time, Counter received, Counter sent, Map<Integer, Counter> byStatus) {}
 
     public Metrics(StateMetrics.Sources sources) {
         registry.config().meterFilter(new MeterFilter() {
@@ -128,15 +128,15 @@ public final class Metrics implements RequestObserver, AutoCloseable {
                 .register(registry);
         Gauge.builder(PREFIX + "cache.capacity.bytes", cache::capacity)
                 .description("What this node's read cache may hold now.").register(registry);
-        cacheCounter("hit", "Bytes that clients got from the read cache.", cache, ReadCache.Use::hitBytes);
-        cacheCounter("miss", "Bytes that clients got from cloud targets.", cache, ReadCache.Use::missBytes);
+        cacheCounter("hit", "Bytes that clients got from the read cache.", cache, ReadCache.HitStatistics::hitBytes);
+        cacheCounter("miss", "Bytes that clients got from cloud targets.", cache, ReadCache.HitStatistics::missBytes);
         return this;
     }
 
-    private void cacheCounter(String name, String description, ReadCache cache, ToLongFunction<ReadCache.Use> bytes) {
+    private void cacheCounter(String name, String description, ReadCache cache, ToLongFunction<ReadCache.HitStatistics> bytes) {
         FunctionCounter
                 .builder(PREFIX + "cache." + name + ".bytes", cache,
-                        all -> (double) all.uses().values().stream().mapToLong(bytes).sum())
+                        all -> (double) all.statistics().values().stream().mapToLong(bytes).sum())
                 .description(description).register(registry);
     }
 
@@ -154,9 +154,9 @@ public final class Metrics implements RequestObserver, AutoCloseable {
     }
 
     @Override
-    public void ended(Request request) {
+    public void onRequestFinished(Request request) {
         String operation = request.operation().map(S3Operation::toString).orElse(NO_OPERATION);
-        Requests of = requests.get(operation);
+        OperationMeters of = requests.get(operation);
         if (of == null) {
             of = requests.computeIfAbsent(operation, this::requests);
         }
@@ -191,9 +191,9 @@ public final class Metrics implements RequestObserver, AutoCloseable {
         registry.close();
     }
 
-    private Requests requests(String operation) {
-        return new Requests(
-                Timer.builder(PREFIX + "s3.request").tag(OPERATION, operation).serviceLevelObjectives(BUCKETS)
+    private OperationMeters requests(String operation) {
+        return new OperationMeters(
+                Timer.builder(PREFIX + "s3.request").tag(OPERATION, operation).serviceLevelObjectives(LATENCY_BUCKETS)
                         .description("S3 request latency, from the request headers to the end of the response.")
                         .register(registry),
                 counter("s3.received.bytes", "Bytes of request bodies.", operation),

@@ -15,7 +15,7 @@ final class PromiseMetrics {
         Map<Tags, Number> promised = new LinkedHashMap<>();
         Map<Tags, Number> actual = new LinkedHashMap<>();
         policies.forEach((policy, comparison) -> {
-            add(promised, policy, comparison.promise().after(comparison.days()));
+            add(promised, policy, comparison.promise().totalsAfter(comparison.days()));
             add(actual, policy, comparison.actual());
         });
         metrics.gauge("policy.promised",

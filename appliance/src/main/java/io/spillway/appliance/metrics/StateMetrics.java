@@ -53,7 +53,7 @@ import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.alarm.AlarmNotice;
 import io.spillway.tier.audit.AuditReport;
 import io.spillway.tier.audit.AuditReport.Figure;
-import io.spillway.tier.audit.AuditReport.Trouble;
+import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.alarm.ActiveAlarms;
 import io.spillway.tiering.backup.BackupScheduler;
@@ -70,7 +70,7 @@ import io.spillway.transfer.job.TransferJobs;
 /** Collects the appliance's state metrics on each scrape. */
 public final class StateMetrics {
     /** Counting stops here, because a higher count would be no more informative. */
-    private static final int MOST_GARBAGE = 1000;
+    private static final int MAX_GARBAGE_BUCKETS = 1000;
     /** What alarms are about. Anything else is counted as other, so that no label grows with the data. */
     private static final Set<String> ALARM_KINDS = Set.of("target", "object", "volume", "bucket", "policy", "backup",
             "certificate", "directory", "webhook", "site", "transfer", "function");
@@ -112,8 +112,8 @@ public final class StateMetrics {
     /** Updates all metrics. Those of an unavailable component are omitted, which alert rules can detect. */
     synchronized void refresh() {
         Optional<TierStatistics.Count> census = sources.census().latest();
-        cluster(census);
-        tier(census);
+        refreshCluster(census);
+        refreshTiering(census);
         webhooks();
         transfers();
         LineMetrics.refresh(this, sources.targets().lines());
@@ -137,7 +137,7 @@ public final class StateMetrics {
         gauge("alarms", "Active alarms, by kind of subject.", alarms());
         gauge("tier.rate.limit.bytes",
                 "Rate limit for moving small objects while clients use this node, in bytes per second; +Inf if unlimited.",
-                Map.of(Tags.empty(), sources.engine().clients().rate()));
+                Map.of(Tags.empty(), sources.engine().moveThrottle().rate()));
         gauge("format.level", "The format level that the appliance writes.",
                 Map.of(Tags.empty(), sources.levels().current().number()));
         gauge("format.level.supported",
@@ -158,7 +158,7 @@ public final class StateMetrics {
                 lines));
     }
 
-    private void cluster(Optional<TierStatistics.Count> count) {
+    private void refreshCluster(Optional<TierStatistics.Count> count) {
         Map<Tags, Number> up = new LinkedHashMap<>();
         try {
             ClusterStatus status = sources.view().status();
@@ -166,7 +166,7 @@ public final class StateMetrics {
                     .list(status, count));
             damages = status.damages().stream().map(DamageReport::subject).toList();
             gauge("buckets.lost", "Buckets known to have lost their metadata on every node, until they are discarded.",
-                    one(status.damages().stream().filter(damage -> damage.subject().startsWith("salvage of ")
+                    untagged(status.damages().stream().filter(damage -> damage.subject().startsWith("salvage of ")
                             || damage.message().contains(ObjectStoreException.Damaged.LOST_BUCKET))
                             .map(damage -> damage.subject().replace("salvage of ", "")).distinct().count()));
             Map<Tags, Number> score = new LinkedHashMap<>();
@@ -190,17 +190,17 @@ public final class StateMetrics {
             tolerance(status.tolerance());
             List<AccountUsage> accounts = status.accounts();
             NamespaceMetrics.usage(this::gauge, sources.namespaces(), accounts);
-            gauge("accounts", "Accounts that own buckets.", one(accounts.size()));
+            gauge("accounts", "Accounts that own buckets.", untagged(accounts.size()));
             gauge("buckets", "Buckets of all accounts.",
-                    one(accounts.stream().mapToLong(AccountUsage::containers).sum()));
-            gauge("objects", "Objects of all accounts.", one(accounts.stream().mapToLong(AccountUsage::objects).sum()));
+                    untagged(accounts.stream().mapToLong(AccountUsage::containers).sum()));
+            gauge("objects", "Objects of all accounts.", untagged(accounts.stream().mapToLong(AccountUsage::objects).sum()));
             gauge("object.bytes", "Bytes of all objects, wherever they are.",
-                    one(accounts.stream().mapToLong(AccountUsage::bytes).sum()));
-            gauge("garbage.buckets", "Buckets with garbage that is due, counted up to " + MOST_GARBAGE + ".",
-                    one(sources.garbage()
-                            .containersWithGarbage(sources.clock().instant(), Optional.empty(), MOST_GARBAGE).size()));
+                    untagged(accounts.stream().mapToLong(AccountUsage::bytes).sum()));
+            gauge("garbage.buckets", "Buckets with garbage that is due, counted up to " + MAX_GARBAGE_BUCKETS + ".",
+                    untagged(sources.garbage()
+                            .containersWithGarbage(sources.clock().instant(), Optional.empty(), MAX_GARBAGE_BUCKETS).size()));
             gauge("directory.free.bytes", "Free space on the disk that holds the Raft log and metadata.",
-                    one(Files.getFileStore(Files.exists(sources.directory())
+                    untagged(Files.getFileStore(Files.exists(sources.directory())
                             ? sources.directory()
                             : sources.directory().resolveSibling(".")).getUsableSpace()));
             long silent = status.nodes().stream().filter(ClusterView.NodeReport::isSilent).count();
@@ -238,12 +238,12 @@ public final class StateMetrics {
         }
         gauge("transfers", "Imports and exports that are open, and the last 20 finished ones.", states);
         gauge("transfer.problems", "Findings of imports and exports that indicate an incomplete copy.",
-                one(jobs.stream().mapToLong(TransferJob::problems).sum()));
+                untagged(jobs.stream().mapToLong(TransferJob::problems).sum()));
     }
 
-    private void tier(Optional<TierStatistics.Count> counted) {
+    private void refreshTiering(Optional<TierStatistics.Count> counted) {
         sources.moves().sinceStart().forEach((target, moves) -> {
-            if (target.equals(MeteredTransitions.HERE)) {
+            if (target.equals(MeteredTransitions.RECALLS_KEY)) {
                 count("tier.recalled.objects", "Objects recalled from a target.",
                         Tags.empty(),
                         moves.recalled());
@@ -257,16 +257,16 @@ public final class StateMetrics {
         Map<Tags, Number> costs = new LinkedHashMap<>();
         Map<Tags, Number> waiting = new LinkedHashMap<>();
         counted.ifPresent(count -> {
-            waiting.put(Tags.of(TARGET, "here"), count.of(MeteredTransitions.HERE).moving());
-            for (TargetAdministration.Described target : sources.targets().list()) {
-                TierStatistics.InTarget in = count.of(target.record().name());
+            waiting.put(Tags.of(TARGET, "here"), count.of(MeteredTransitions.RECALLS_KEY).moving());
+            for (TargetAdministration.TargetDescription target : sources.targets().list()) {
+                TierStatistics.TargetTotals in = count.of(target.record().name());
                 Tags tags = Tags.of(TARGET, target.record().name());
                 waiting.put(tags, in.moving());
                 objects.put(tags, in.objects());
                 bytes.put(tags, in.bytes());
                 dead.put(tags, in.deadBytes());
                 sources.policies().price(target.record().name()).ifPresent(price -> costs.put(
-                        tags.and("currency", price.currency()), price.standing(in.objects(), in.bytes()).amount()));
+                        tags.and("currency", price.currency()), price.existingStorageCost(in.objects(), in.bytes()).amount()));
             }
         });
         Map<Tags, Number> checks = new LinkedHashMap<>();
@@ -293,19 +293,19 @@ public final class StateMetrics {
         gauge("tier.waiting.objects", "Objects waiting for a move or recall.", waiting);
         gauge("tier.restoring.objects",
                 "Objects in archive classes of targets that are being restored; a pack counts as one object.",
-                one(sources.engine().restores().underWay()));
+                untagged(sources.engine().restores().runningCount()));
         gauge("target.month.cost", "Monthly cost of the objects in a target, if its prices are known.", costs);
         gauge("target.objects", "Objects in a target.", objects);
         gauge("target.stored.bytes", "Bytes of the objects in a target.", bytes);
-        audits();
+        refreshAudits();
         sources.targets().list().forEach(target -> target.use().ifPresent(
-                use -> calls(target.record().name(), use)));
+                use -> countTargetRequests(target.record().name(), use)));
     }
 
     /**
      * Reports on two invariants: versions refer only to verified objects, and every object in a target has an owner.
      */
-    private void audits() {
+    private void refreshAudits() {
         Map<Tags, Number> unproven = new LinkedHashMap<>();
         Map<Tags, Number> unowned = new LinkedHashMap<>();
         Map<Tags, Number> foreign = new LinkedHashMap<>();
@@ -316,7 +316,7 @@ public final class StateMetrics {
                 Tags tags = Tags.of(TARGET, report.target());
                 for (Cause cause : Cause.values()) {
                     unproven.put(tags.and("cause", cause.name().toLowerCase(Locale.ROOT)), report.troubles().stream()
-                            .filter(trouble -> trouble.cause() == cause).mapToLong(Trouble::objects).sum());
+                            .filter(trouble -> trouble.cause() == cause).mapToLong(FaultSummary::objects).sum());
                 }
                 unowned.put(tags, report.count(Figure.UNOWNED));
                 locked.put(tags, report.count(Figure.LOCKED));
@@ -370,7 +370,7 @@ public final class StateMetrics {
 
     private void webhooks() {
         Map<Tags, Number> waiting = new LinkedHashMap<>();
-        for (Webhooks.Standing standing : sources.webhooks().list()) {
+        for (Webhooks.WebhookStatus standing : sources.webhooks().list()) {
             Tags tags = Tags.of("webhook", standing.webhook().name());
             waiting.put(tags, standing.waitingSeconds());
             count("webhook.events", "Events delivered to a webhook.", tags, standing.delivered());
@@ -403,7 +403,7 @@ public final class StateMetrics {
         count("tier.failed.objects", "Abandoned moves to a target.", tags, moves.givenUp());
     }
 
-    private void calls(String target, OpenTargets.Use use) {
+    private void countTargetRequests(String target, OpenTargets.Use use) {
         CloudUsage usage = use.calls();
         count("target.held.seconds", "Total time that requests to a target have waited for its rate limit.",
                 Tags.of(TARGET, target), use.held().toSeconds());
@@ -445,7 +445,7 @@ public final class StateMetrics {
         return kinds;
     }
 
-    private static Map<Tags, Number> one(long value) {
+    private static Map<Tags, Number> untagged(long value) {
         return Map.of(Tags.empty(), value);
     }
 

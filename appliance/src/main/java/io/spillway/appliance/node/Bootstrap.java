@@ -16,7 +16,7 @@ import io.spillway.cluster.link.NodeAddress;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.membership.ClusterSecret;
 import io.spillway.membership.PeerDiscovery;
-import io.spillway.membership.PeerDiscovery.Disks;
+import io.spillway.membership.PeerDiscovery.DiskContents;
 
 /** The steps before and after a node's start that carry out its {@link BootstrapConfiguration}. */
 public final class Bootstrap {
@@ -47,7 +47,7 @@ public final class Bootstrap {
     public static Bootstrap prepare(Configuration configuration, Optional<String> given, Clock clock)
             throws StartException, DataDirectoryException {
         if (ReadOnlyView.isAt(configuration.node().data())) {
-            ReadOnlyView.requireAlone(configuration);
+            ReadOnlyView.requireIsolated(configuration);
         }
         Optional<Path> secretFile = configuration.bootstrap().secretFile();
         if (secretFile.isEmpty()) {
@@ -76,19 +76,19 @@ public final class Bootstrap {
             Clock clock)
             throws IOException, InterruptedException, StartException, DataDirectoryException {
         NodeFolders folders = new NodeFolders(node, clock);
-        Disks disks;
+        DiskContents disks;
         try (DataDirectory directory = DataDirectory.claim(node.data())) {
-            if (node.volumes().stream().allMatch(node::inside)) {
+            if (node.volumes().stream().allMatch(node::isInsideDataDirectory)) {
                 directory.discardUnfinished();
             }
             disks = directory.identity().isPresent()
                     ? RestoredMark.of(node.data().resolve(NodeFolders.DIRECTORY)).isPresent()
-                            ? Disks.RESTORED
-                            : Disks.STANDALONE
-                    : folders.usedVolumes().isEmpty() ? Disks.EMPTY : Disks.VOLUMES_ONLY;
+                            ? DiskContents.RESTORED
+                            : DiskContents.STANDALONE
+                    : folders.usedVolumes().isEmpty() ? DiskContents.EMPTY : DiskContents.VOLUMES_ONLY;
         }
         Optional<String> invitation = discovery.discover(self, disks);
-        if (invitation.isEmpty() && disks == Disks.EMPTY) {
+        if (invitation.isEmpty() && disks == DiskContents.EMPTY) {
             folders.initialise();
         }
         return invitation;
@@ -130,7 +130,7 @@ public final class Bootstrap {
 
     /** Creates the configured buckets. Call it before the S3 port opens. */
     public void createBuckets(ClusterNode cluster) {
-        InitialBuckets.create(configuration.bootstrap().buckets(), cluster.store(), cluster.registry().texts(), clock);
+        InitialBuckets.create(configuration.bootstrap().buckets(), cluster.store(), cluster.registry().stateStore(), clock);
     }
 
     /** Call it once the node has started: peers that join copy its keys. */

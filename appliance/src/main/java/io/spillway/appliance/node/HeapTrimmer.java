@@ -16,14 +16,14 @@ import com.sun.management.VMOption;
  */
 public final class HeapTrimmer {
     /** Less garbage is not worth a pause. */
-    private static final long LEAST_GARBAGE = 32 << 20;
+    private static final long MIN_GARBAGE_BYTES = 32 << 20;
     /** An idle node has this much live data. Only data beyond it raises the allowance for garbage. */
-    private static final long IDLE_LIVE = 32 << 20;
+    private static final long IDLE_LIVE_BYTES = 32 << 20;
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
     /** A node that has not filled its young generation for this long is idle. */
     private static final Duration IDLE = Duration.ofSeconds(10);
-    private static final long LEAST_SHRINK = 16 << 20;
+    private static final long MIN_SHRINK_BYTES = 16 << 20;
 
     private HeapTrimmer() {}
 
@@ -40,14 +40,14 @@ public final class HeapTrimmer {
         while (true) {
             LockSupport.parkNanos(INTERVAL.toNanos());
             long live = old.getCollectionUsage().getUsed();
-            if (old.getUsage().getUsed() - live > Math.max((live - IDLE_LIVE) * 3 / 4, LEAST_GARBAGE)) {
+            if (old.getUsage().getUsed() - live > Math.max((live - IDLE_LIVE_BYTES) * 3 / 4, MIN_GARBAGE_BYTES)) {
                 System.gc();
             }
             if (collections != collections()) {
                 collections = collections();
                 collectedAt = System.nanoTime();
             } else if (System.nanoTime() - collectedAt > IDLE.toNanos()
-                    && old.getUsage().getCommitted() - committed > LEAST_SHRINK) {
+                    && old.getUsage().getCommitted() - committed > MIN_SHRINK_BYTES) {
                 shrink();
                 committed = old.getUsage().getCommitted();
             }

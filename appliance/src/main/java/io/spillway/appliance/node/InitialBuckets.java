@@ -12,7 +12,7 @@ import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,12 +24,12 @@ final class InitialBuckets {
 
     private InitialBuckets() {}
 
-    static void create(List<ContainerName> buckets, ObjectStore store, KeptTexts markers, Clock clock) {
+    static void create(List<ContainerName> buckets, ObjectStore store, StateStore markers, Clock clock) {
         for (ContainerName bucket : buckets) {
             try {
                 if (markers.find(MARKER + bucket).isEmpty()) {
                     createIfAbsent(bucket, store, clock);
-                    markers.keep(MARKER + bucket, "created");
+                    markers.save(MARKER + bucket, "created");
                 }
             } catch (ObjectStoreException e) {
                 // A full disk, a quota or a read-only site must not keep the node from serving what it has.

@@ -22,7 +22,7 @@ public final class NativeLibraries {
      * Empties the folder and selects it for native libraries, unless the operator has set another. The data directory
      * must be locked.
      */
-    public static void keepIn(Path folder) throws IOException {
+    public static void useFolder(Path folder) throws IOException {
         Files.createDirectories(folder);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
             for (Path file : files) {

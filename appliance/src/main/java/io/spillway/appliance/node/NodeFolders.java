@@ -62,13 +62,13 @@ public final class NodeFolders {
     }
 
     /** Requests this node's admission to a cluster. */
-    public interface Question {
+    public interface JoinRequester {
         /** @param volumes the existing volumes that the node brings */
-        ClusterJoin ask(List<VolumeIdentity> volumes) throws IOException;
+        ClusterJoin requestJoin(List<VolumeIdentity> volumes) throws IOException;
     }
 
     /** Creates the data directory of a joining node. Local checks come first, because an invitation is single-use. */
-    public void join(Question others) throws DataDirectoryException, StartException {
+    public void join(JoinRequester others) throws DataDirectoryException, StartException {
         try (DataDirectory directory = DataDirectory.claim(configuration.data())) {
             if (directory.identity().isPresent()) {
                 throw new StartException("there is a node in " + configuration.data()
@@ -76,11 +76,11 @@ public final class NodeFolders {
             }
             directory.discardUnfinished();
             List<VolumeIdentity> volumes = usedVolumes();
-            ClusterJoin joining = ask(others, volumes);
+            ClusterJoin joining = requestJoin(others, volumes);
             NodeIdentity identity = directory.begin(joining::identity);
             AdoptedVolumes.add(configuration.data(), identity.node(), volumes);
             List<Path> _ = makeVolumes(identity, configuration.volumes());
-            joining.keep(configuration.data());
+            joining.saveTo(configuration.data());
             directory.complete();
         } catch (IOException e) {
             throw new StartException("the data directory " + configuration.data() + " cannot be created: " + e, e);
@@ -92,7 +92,7 @@ public final class NodeFolders {
         List<VolumeIdentity> found = new ArrayList<>();
         for (Path volume : configuration.volumes()) {
             try {
-                if (DirectoryChunkVolume.isAt(volume)) {
+                if (DirectoryChunkVolume.existsAt(volume)) {
                     found.add(DirectoryChunkVolume.identityOf(volume));
                 }
             } catch (ChunkException.VolumeRefused e) {
@@ -102,9 +102,9 @@ public final class NodeFolders {
         return found;
     }
 
-    private static ClusterJoin ask(Question others, List<VolumeIdentity> volumes) throws StartException {
+    private static ClusterJoin requestJoin(JoinRequester others, List<VolumeIdentity> volumes) throws StartException {
         try {
-            return others.ask(volumes);
+            return others.requestJoin(volumes);
         } catch (IOException | IllegalArgumentException e) {
             throw new StartException("this node cannot join: " + e.getMessage(), e);
         }
@@ -117,7 +117,7 @@ public final class NodeFolders {
     public DataDirectory claim() throws DataDirectoryException, StartException {
         if (!DataDirectory.isComplete(configuration.data())) {
             for (Path volume : configuration.volumes()) {
-                if (!configuration.inside(volume)) {
+                if (!configuration.isInsideDataDirectory(volume)) {
                     throw new StartException("there is no data directory at " + configuration.data()
                             + " yet, and the volume " + volume
                             + " is elsewhere; run spillway node init once with this configuration, it makes both");
@@ -153,7 +153,7 @@ public final class NodeFolders {
     static List<Path> makeVolumes(NodeIdentity identity, List<Path> volumes) throws StartException {
         List<Path> made = new ArrayList<>();
         for (Path volume : volumes) {
-            if (!DirectoryChunkVolume.isAt(volume)) {
+            if (!DirectoryChunkVolume.existsAt(volume)) {
                 makeVolume(identity, volume);
                 made.add(volume);
             }

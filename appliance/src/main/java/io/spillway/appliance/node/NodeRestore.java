@@ -34,7 +34,7 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.ChunkFiles;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
@@ -100,12 +100,12 @@ public final class NodeRestore {
      * @param unchecked by target, why it is not known whether it has all packs
      * @param unread by bucket, a target that holds some of its packs and could not be read
     */
-    public record Restored(NodeIdentity identity, String from, RestoreReport report,
-            List<Rebuilt.Target> missingTargets,
+    public record RestoreResult(NodeIdentity identity, String from, RestoreReport report,
+            List<RebuildResult.Target> missingTargets,
             Optional<Path> lostList, boolean newEndpoint, Map<String, List<String>> doubtful,
             Map<String, String> unchecked, Map<ContainerRef, String> unread, boolean paired,
             Optional<ReadOnlyView> view) {
-        public Restored {
+        public RestoreResult {
             missingTargets = List.copyOf(missingTargets);
         }
     }
@@ -134,14 +134,14 @@ public final class NodeRestore {
      * @param missing whether the restore may go on without the recovery key
      * @param plain what becomes of plain backups in a target that should have none
      */
-    public record KeptKeys(Optional<Path> masterKey, Optional<RecoveryKey> recoveryKey, List<RecoveryKey> formerKeys,
-            RecoveredKeys.Missing missing, PlainBackups plain) {}
+    public record SuppliedKeys(Optional<Path> masterKey, Optional<RecoveryKey> recoveryKey, List<RecoveryKey> formerKeys,
+            RecoveredKeys.MissingKeyPolicy missing, PlainBackups plain) {}
 
     /** Restores from a target. */
-    public Restored run(RestoreSource from, KeptKeys kept, Purpose purpose)
+    public RestoreResult run(RestoreSource from, SuppliedKeys kept, Purpose purpose)
             throws DataDirectoryException, StartException, TierException, CredentialsException {
         if (purpose instanceof Purpose.View) {
-            ReadOnlyView.requireAlone(configuration);
+            ReadOnlyView.requireIsolated(configuration);
         }
         ClusterId cluster = from.cluster();
         RecoveredKeys keys = unlock(from, kept);
@@ -151,10 +151,10 @@ public final class NodeRestore {
         List<VolumeIdentity> volumes = chunks.stream().map(ChunkFiles::identity).toList();
         try (DataDirectory directory = DataDirectory.claimForRestore(node.data())) {
             Path data = directory.path();
-            NativeLibraries.keepIn(data.resolve(NodeFolders.NATIVE));
+            NativeLibraries.useFolder(data.resolve(NodeFolders.NATIVE));
             NodeIdentity identity = directory.begin(() -> identity(cluster, volumes));
             Secrets secrets = masterKey.isPresent()
-                    ? take(masterKey.get(), data.resolve(NodeFolders.MASTER_KEY))
+                    ? installMasterKey(masterKey.get(), data.resolve(NodeFolders.MASTER_KEY))
                     : new Secrets.Dropped();
             // A new key may need Vault, which must fail before the target is taken over.
             MasterKey master = MasterKey.load(data.resolve(NodeFolders.MASTER_KEY), true, masterKeys, random);
@@ -165,14 +165,14 @@ public final class NodeRestore {
                     .concat(kept.recoveryKey().or(keys::key).map(List::of)
                             .orElseGet(() -> RecoveryKey.derivedFrom(master)).stream(), kept.formerKeys().stream())
                     .toList();
-            Restored restored;
+            RestoreResult restored;
             try (var targets = new RestoreTargets(from, keys, master, recovery, plain, kept.plain())) {
                 restored = restore(data, identity, from, targets, chunks, secrets, purpose);
             }
             AccountKeys own = AccountKeys.open(data, master, random, clock);
             if (kept.recoveryKey().isPresent() && own.recovery().isEmpty()) {
                 // No target had a key for it to open, but the operator relies on it for later ones.
-                own.take(kept.recoveryKey().get(), List.of(), Map.of());
+                own.importRecoveredKeys(kept.recoveryKey().get(), List.of(), Map.of());
             }
             switch (purpose) {
                 case Purpose.Node _,Purpose.View _ -> {
@@ -193,7 +193,7 @@ public final class NodeRestore {
     }
 
     /** A node without a recovery key has wrapped its keys for one that is derived from its master key. */
-    private RecoveredKeys unlock(RestoreSource from, KeptKeys kept)
+    private RecoveredKeys unlock(RestoreSource from, SuppliedKeys kept)
             throws CredentialsException, TierException, StartException {
         if (kept.recoveryKey().isEmpty() && kept.masterKey().isPresent()) {
             try {
@@ -229,13 +229,13 @@ public final class NodeRestore {
         }
     }
 
-    private Restored restore(Path data, NodeIdentity identity, RestoreSource from, RestoreTargets targets,
+    private RestoreResult restore(Path data, NodeIdentity identity, RestoreSource from, RestoreTargets targets,
             List<ChunkFiles> volumes, Secrets secrets, Purpose purpose)
             throws IOException, CloudException, RestoreException, StartException {
-        Set<VolumeId> atHand = new HashSet<>();
-        volumes.forEach(volume -> atHand.add(volume.identity().volume()));
+        Set<VolumeId> availableVolumes = new HashSet<>();
+        volumes.forEach(volume -> availableVolumes.add(volume.identity().volume()));
         var graces = new Graces(configuration.tier().garbageGrace());
-        var settings = new DirectoryRebuilder.Settings(data.resolve(NodeFolders.DIRECTORY), atHand, graces, secrets);
+        var settings = new DirectoryRebuilder.Settings(data.resolve(NodeFolders.DIRECTORY), availableVolumes, graces, secrets);
         DirectoryRebuilder files = DirectoryRebuilder.begin(settings, clock);
         if (purpose instanceof Purpose.View) {
             files.dropAccessAndWork();
@@ -247,26 +247,26 @@ public final class NodeRestore {
                 var moved = new MovedChunks(volumes, data.resolve(SCRATCH).resolve("chunks.db"))) {
             files.relinkWith(moved);
             RestoreReport report = from.formerOwner().isPresent()
-                    ? restore.ofFormerOwner(identity.cluster(), rebuilder, lost)
+                    ? restore.restoreFormerOwner(identity.cluster(), rebuilder, lost)
                     : switch (purpose) {
                         case Purpose.Node _ -> restore.run(rebuilder, lost);
                         case Purpose.Rehearsal _ -> restore.rehearse(rebuilder, lost);
-                        case Purpose.View(Instant asOf) -> restore.readOnly(asOf, rebuilder, lost);
+                        case Purpose.View(Instant asOf) -> restore.restoreReadOnly(asOf, rebuilder, lost);
                     };
             lost.flush();
-            Registered known = register(data, report, from, targets, purpose);
+            TargetFindings known = register(data, report, from, targets, purpose);
             Optional<ReadOnlyView> view = Optional.empty();
             if (purpose instanceof Purpose.View) {
                 view = Optional.of(ReadOnlyView.of(report, configuration.tier().garbageGrace()));
                 view.get().write(data);
             }
-            return new Restored(identity, from.target().name(), report, known.missing(), lost.file(),
+            return new RestoreResult(identity, from.target().name(), report, known.missing(), lost.file(),
                     from.hasNewEndpoint(), known.doubtful(), known.unchecked(), known.unread(), known.paired(), view);
         }
     }
 
-    private Secrets.Kept take(Path masterKey, Path place) throws IOException {
-        if (!MasterKey.mayBe(masterKey)) {
+    private Secrets.Kept installMasterKey(Path masterKey, Path place) throws IOException {
+        if (!MasterKey.isKeyFile(masterKey)) {
             throw new IOException("--master-key " + masterKey + " has " + Files.size(masterKey)
                     + " bytes, so it is not a master key; name a copy of the lost node's master.key");
         }
@@ -274,8 +274,8 @@ public final class NodeRestore {
         MasterKey master = MasterKey.load(place, false, masterKeys, random);
         return new Secrets.Kept((keys, targets) -> {
             try {
-                SealedAccessKeys.requireOpen(keys, master);
-                SealedTargets.requireOpen(targets, master);
+                SealedAccessKeys.requireDecryptable(keys, master);
+                SealedTargets.requireDecryptable(targets, master);
             } catch (IllegalStateException e) {
                 throw new IOException(
                         e.getMessage() + " than " + masterKey
@@ -285,11 +285,11 @@ public final class NodeRestore {
         });
     }
 
-    private record Registered(List<Rebuilt.Target> missing, Map<String, List<String>> doubtful,
+    private record TargetFindings(List<RebuildResult.Target> missing, Map<String, List<String>> doubtful,
             Map<String, String> unchecked, Map<ContainerRef, String> unread, boolean paired) {}
 
     /** Records the target with the epoch of its new claim, and returns what the restored node knows of its targets. */
-    private Registered register(Path data, RestoreReport report, RestoreSource from, RestoreTargets targets,
+    private TargetFindings register(Path data, RestoreReport report, RestoreSource from, RestoreTargets targets,
             Purpose purpose)
             throws IOException, StartException {
         try (DirectoryEngine engine = DirectoryEngine.open(DirectorySettings.in(data.resolve(NodeFolders.DIRECTORY)),
@@ -308,13 +308,13 @@ public final class NodeRestore {
             }
             if (purpose instanceof Purpose.Node) {
                 from.abandonOtherBranches(report.reach().fenced(), clock.instant()).forEach(
-                        new BackupSchedule(engine.texts(), configuration.tier().backupInterval(), clock)::makeDue);
+                        new BackupSchedule(engine.stateStore(), configuration.tier().backupInterval(), clock)::makeDue);
             }
-            targets.keys().keepIn(AccountKeys.open(data, master, random, clock));
-            new RestoreLosses(engine.texts(), data.resolve(NodeFolders.DIRECTORY)).publish();
+            targets.keys().importInto(AccountKeys.open(data, master, random, clock));
+            new RestoreLosses(engine.stateStore(), data.resolve(NodeFolders.DIRECTORY)).publish();
             PackCheck packs = targets.packCheck(report.reach());
             Map<String, List<String>> doubtful = doubtful(engine, records, packs, report.rebuilt().containers());
-            return new Registered(each(report.others()).filter(other -> records.find(other.name())
+            return new TargetFindings(expandPairs(report.others()).filter(other -> records.find(other.name())
                     .filter(record -> record.fingerprint().equals(other.fingerprint())).isEmpty()).toList(), doubtful,
                     packs.unchecked(), packs.unread(),
                     engine.site(NamespaceName.of(name)).isPresent());
@@ -325,16 +325,16 @@ public final class NodeRestore {
     }
 
     private static Map<String, List<String>> doubtful(DirectoryEngine engine, TargetRecords records, PackCheck packs,
-            List<Rebuilt.Container> buckets) {
+            List<RebuildResult.Container> buckets) {
         Map<String, Set<ContainerRef>> audited = new HashMap<>();
-        records.list().forEach(target -> audited.put(target.name(), Auditor.doubtful(engine.texts(), target)));
+        records.list().forEach(target -> audited.put(target.name(), Auditor.suspectContainers(engine.stateStore(), target)));
         Map<String, List<String>> doubtful = new TreeMap<>();
-        for (Rebuilt.Container bucket : buckets) {
+        for (RebuildResult.Container bucket : buckets) {
             Set<String> names = new HashSet<>();
             audited.entrySet().stream().filter(target -> target.getValue().contains(bucket.ref()))
                     .forEach(target -> names.add(target.getKey()));
             try {
-                packs.lacking(engine.remoteObjects(), bucket.ref())
+                packs.targetsMissingPacks(engine.remoteObjects(), bucket.ref())
                         .forEach(target -> names.addAll(TargetRecords.members(target)));
             } catch (ObjectStoreException _) {
                 // A bucket without a usable backup is reported as such.
@@ -346,16 +346,16 @@ public final class NodeRestore {
     }
 
     /** Expands each pair into its two targets, so that a missing one is reported even if its mirror is readable. */
-    private static Stream<Rebuilt.Target> each(List<Rebuilt.Target> pointed) {
-        Map<Rebuilt.Target, Long> versions = new LinkedHashMap<>();
-        for (Rebuilt.Target target : pointed) {
+    private static Stream<RebuildResult.Target> expandPairs(List<RebuildResult.Target> pointed) {
+        Map<RebuildResult.Target, Long> versions = new LinkedHashMap<>();
+        for (RebuildResult.Target target : pointed) {
             List<String> names = TargetRecords.members(target.name());
             List<String> fingerprints = TargetRecords.members(target.fingerprint());
             for (int i = 0; i < names.size(); i++) {
-                versions.merge(new Rebuilt.Target(names.get(i), fingerprints.get(i), 0), target.versions(), Long::sum);
+                versions.merge(new RebuildResult.Target(names.get(i), fingerprints.get(i), 0), target.versions(), Long::sum);
             }
         }
-        return versions.entrySet().stream().map(target -> new Rebuilt.Target(target.getKey().name(),
+        return versions.entrySet().stream().map(target -> new RebuildResult.Target(target.getKey().name(),
                 target.getKey().fingerprint(), target.getValue()));
     }
 
@@ -364,7 +364,7 @@ public final class NodeRestore {
         try {
             List<ChunkFiles> found = new ArrayList<>();
             for (Path volume : node.volumes()) {
-                if (!node.inside(volume) && DirectoryChunkVolume.isAt(volume)) {
+                if (!node.isInsideDataDirectory(volume) && DirectoryChunkVolume.existsAt(volume)) {
                     VolumeIdentity identity = DirectoryChunkVolume.identityOf(volume);
                     if (!identity.cluster().equals(cluster)) {
                         throw new StartException("the volume " + volume + " belongs to cluster " + identity.cluster()

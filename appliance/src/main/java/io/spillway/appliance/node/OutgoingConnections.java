@@ -56,7 +56,7 @@ public final class OutgoingConnections {
                 .map(scheme -> Route.fromEnvironment(URI.create(scheme + "://any.invalid")))
                 .filter(Route.Proxied.class::isInstance).map(Route.Proxied.class::cast).toList();
         if (!proxies.isEmpty()) {
-            ProxySelector.setDefault(new OutsideOnly());
+            ProxySelector.setDefault(new ExternalProxySelector());
         }
         if (proxies.stream().anyMatch(proxy -> proxy.login().isPresent())) {
             // By default, the JDK refuses Basic authentication for CONNECT.
@@ -66,7 +66,7 @@ public final class OutgoingConnections {
     }
 
     /** Private addresses stay direct: the address checks of webhooks must see them, and a Vault that NO_PROXY omits must stay reachable. */
-    private static final class OutsideOnly extends ProxySelector {
+    private static final class ExternalProxySelector extends ProxySelector {
         @Override
         public List<Proxy> select(URI service) {
             return List.of(service.getHost() != null && Route.fromEnvironment(service) instanceof Route.Proxied proxy

@@ -16,7 +16,7 @@ import io.spillway.cluster.api.access.Identity;
 import io.spillway.cluster.api.object.Authoriser;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.tier.restore.RestoreReport;
 
@@ -32,7 +32,7 @@ public record ReadOnlyView(Instant safeUntil) {
     /** @param grace for which the owner keeps deleted objects in its targets */
     static ReadOnlyView of(RestoreReport report, Duration grace) {
         return new ReadOnlyView(report.rebuilt().containers().stream().filter(bucket -> bucket.objects() > 0)
-                .map(Rebuilt.Container::asOf).min(Comparator.naturalOrder()).orElse(report.newest()).plus(grace)
+                .map(RebuildResult.Container::asOf).min(Comparator.naturalOrder()).orElse(report.newest()).plus(grace)
                 .truncatedTo(ChronoUnit.SECONDS));
     }
 
@@ -58,9 +58,9 @@ public record ReadOnlyView(Instant safeUntil) {
     }
 
     /** Refuses a configuration that reaches for the owner's disks or nodes. */
-    static void requireAlone(Configuration configuration) throws StartException {
+    static void requireIsolated(Configuration configuration) throws StartException {
         NodeConfiguration node = configuration.node();
-        if (!node.volumes().stream().allMatch(node::inside) || node.cluster().isPresent()
+        if (!node.volumes().stream().allMatch(node::isInsideDataDirectory) || node.cluster().isPresent()
                 || configuration.bootstrap().secretFile().isPresent()) {
             throw new StartException("a read-only view uses no volumes outside its data directory and joins no"
                     + " cluster; leave volumes and cluster.* out of its configuration");
@@ -76,7 +76,7 @@ public record ReadOnlyView(Instant safeUntil) {
             }
             next.authorise(context, action, resource, stored);
             if (!action.isRead()) {
-                throw ObjectStoreException.ReadOnly.view();
+                throw ObjectStoreException.ReadOnly.backupView();
             }
         };
     }

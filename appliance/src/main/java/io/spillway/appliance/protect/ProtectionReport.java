@@ -24,7 +24,7 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
-import io.spillway.tier.evidence.Claims;
+import io.spillway.tier.evidence.RecoveryClaims;
 import io.spillway.tier.protect.ProtectionAlarms;
 import io.spillway.tier.protect.Wave;
 import io.spillway.tiering.policy.PolicyRegistry;
@@ -62,16 +62,16 @@ public final class ProtectionReport {
     public record Row(ContainerName bucket, ProtectionAnswer answer) {}
 
     boolean isEmpty() throws ObjectStoreException {
-        return engine.protector().listed().isEmpty();
+        return engine.protector().protectedBuckets().isEmpty();
     }
 
     List<Row> rows(Predicate<AccountName> accounts) throws ObjectStoreException {
-        List<ContainerEntry> listed = engine.protector().listed().stream()
+        List<ContainerEntry> listed = engine.protector().protectedBuckets().stream()
                 .filter(bucket -> accounts.test(bucket.account())).toList();
         if (listed.isEmpty()) {
             return List.of();
         }
-        Set<ContainerEntry> deleted = Set.copyOf(history.deleted());
+        Set<ContainerEntry> deleted = Set.copyOf(history.deletedBuckets());
         Map<String, String> alarms = alarms();
         return listed.stream()
                 .sorted(Comparator.<ContainerEntry, Boolean>comparing(deleted::contains)
@@ -101,7 +101,7 @@ public final class ProtectionReport {
     }
 
     public List<ContainerEntry> deleted(ContainerName name) {
-        return history.deleted().stream().filter(bucket -> bucket.name().equals(name)).toList();
+        return history.deletedBuckets().stream().filter(bucket -> bucket.name().equals(name)).toList();
     }
 
     public record Found(ContainerEntry bucket, boolean deleted) {}
@@ -120,18 +120,18 @@ public final class ProtectionReport {
             Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
             History.State state = history.state(bucket.ref());
             History.Totals totals = history.totals(bucket.ref());
-            Optional<Claims.Claim> claim = deleted || view || !state.writing() || state.target().isEmpty()
+            Optional<RecoveryClaims.Claim> claim = deleted || view || !state.writing() || state.target().isEmpty()
                     ? Optional.empty()
                     : Optional.of(engine.claims().of(bucket));
-            Optional<Instant> point = claim.map(Claims.Claim::recoveryPoint)
+            Optional<Instant> point = claim.map(RecoveryClaims.Claim::recoveryPoint)
                     .orElse(state.progress().recoveryPoint().filter(_ -> !deleted));
-            String cause = claim.flatMap(Claims.Claim::withdrawn).map("is not confirmed: "::concat)
-                    .orElse(alarms.get(ProtectionAlarms.behind(bucket.name())));
-            return new ProtectionAnswer(bucket.name().local(), deleted ? "deleted" : state(state, point, cause != null),
+            String cause = claim.flatMap(RecoveryClaims.Claim::withdrawn).map("is not confirmed: "::concat)
+                    .orElse(alarms.get(ProtectionAlarms.lagSubject(bucket.name())));
+            return new ProtectionAnswer(bucket.name().localName(), deleted ? "deleted" : state(state, point, cause != null),
                     state.target().map(NamespaceName::local).orElse(null),
                     point.map(time -> time.isAfter(now) ? now : time).orElse(null), cause, amount(totals.waiting()),
-                    amount(claim.map(Claims.Claim::held).orElse(totals.held())),
-                    amount(claim.map(Claims.Claim::lost).orElse(totals.lost())),
+                    amount(claim.map(RecoveryClaims.Claim::held).orElse(totals.held())),
+                    amount(claim.map(RecoveryClaims.Claim::lost).orElse(totals.lost())),
                     state.since().isEmpty() && totals.kept().versions() == 0 ? null : history(state, totals),
                     Wave.find(history, bucket.ref(), state, now)
                             .map(wave -> new ProtectionAnswer.Wave(wave.before(), wave.by(),
@@ -139,15 +139,15 @@ public final class ProtectionReport {
                             .orElse(null),
                     claim.map(this::evidence).orElse(null));
         } catch (ObjectStoreException e) {
-            return new ProtectionAnswer(bucket.name().local(), "unknown", null, null, e.getMessage(), NONE, NONE, NONE,
+            return new ProtectionAnswer(bucket.name().localName(), "unknown", null, null, e.getMessage(), NONE, NONE, NONE,
                     null, null);
         }
     }
 
-    private ProtectionAnswer.Evidence evidence(Claims.Claim claim) {
+    private ProtectionAnswer.Evidence evidence(RecoveryClaims.Claim claim) {
         List<String> targets = claim.targets().stream().flatMap(place -> TargetRecords.members(place).stream())
                 .distinct().sorted().toList();
-        List<Instant> listings = targets.stream().flatMap(name -> engine.auditor().compared(name).stream()).toList();
+        List<Instant> listings = targets.stream().flatMap(name -> engine.auditor().lastComparedAt(name).stream()).toList();
         return new ProtectionAnswer.Evidence(claim.backup().orElse(null), claim.verified().orElse(null),
                 listings.isEmpty() || listings.size() < targets.size() ? null : Collections.min(listings),
                 targets.stream().map(NamespaceName::local).toList(), claim.lostKeys(), claim.withdrawn().isPresent());
@@ -168,8 +168,8 @@ public final class ProtectionReport {
     private ProtectionAnswer.History history(History.State state, History.Totals totals) {
         return new ProtectionAnswer.History(state.keep().toSeconds(), state.since().orElse(null), amount(totals.kept()),
                 amount(totals.local()), state.target().flatMap(policies::price)
-                        .map(price -> price.standing(totals.kept().versions(), totals.kept().bytes())
-                                .text(price.currency()))
+                        .map(price -> price.existingStorageCost(totals.kept().versions(), totals.kept().bytes())
+                                .format(price.currency()))
                         .orElse(null));
     }
 

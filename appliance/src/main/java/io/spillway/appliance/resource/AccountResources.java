@@ -47,7 +47,7 @@ record AccountResources(ClusterNode cluster, Quotas quotas) implements ResourceK
     }
 
     @Override
-    public Checked check(String name, Map<String, String> wanted, Pending pending) throws Exception {
+    public Checked check(String name, Map<String, String> wanted, PendingResources pending) throws Exception {
         var account = new AccountName(name);
         Map<Limit, Optional<Long>> limits = SettingValues.quotas(wanted, Limit.values());
         return new Checked(SettingValues.ofQuotas(limits), List.of(), () -> {
@@ -58,7 +58,7 @@ record AccountResources(ClusterNode cluster, Quotas quotas) implements ResourceK
                         .propose(new NamespaceCommand.ChangeFunctions(account, Map.of(), /* createsAccount= */ true))
                         .applied();
             }
-            var _ = quotas.limit(account, limits);
+            var _ = quotas.setLimits(account, limits);
             return isNew
                     ? List.of("It has no access key yet: spillway key create --account " + NamespaceName.local(name)
                             + (account.namespace().isDefault() ? "" : " --namespace " + account.namespace()))

@@ -39,7 +39,7 @@ record AlertResources(Alerts alerts, ChannelStore channels) implements ResourceK
     }
 
     @Override
-    public Checked check(String name, Map<String, String> wanted, Pending pending) throws Exception {
+    public Checked check(String name, Map<String, String> wanted, PendingResources pending) throws Exception {
         var channel = new AlertChannel(name, wanted.getOrDefault("server", wanted.getOrDefault("url", "")),
                 SettingValues.flag(wanted, "inside"),
                 wanted.getOrDefault("from", ""), wanted.getOrDefault("to", ""), wanted.getOrDefault("user", ""),

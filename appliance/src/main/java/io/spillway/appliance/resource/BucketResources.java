@@ -35,7 +35,7 @@ import jakarta.inject.Singleton;
 
 /** Buckets, with their quotas and S3 configuration. */
 @Singleton
-record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, AdminServer.Facts facts,
+record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, AdminServer.NodeDescription facts,
         Clock clock) implements ResourceKind {
     private static final Map<String, Use> KEYS = ResourceKind
             .table(Map.of(Use.FIXED, "account storage-policy", Use.KEPT, "versioning object-lock",
@@ -66,7 +66,7 @@ record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, Ad
             return Optional.empty();
         }
         ContainerEntry entry = bucket.get();
-        S3Documents documents = documents(entry.account(), entry.name(), new Pending(Set.of(), cluster.registry()));
+        S3Documents documents = documents(entry.account(), entry.name(), new PendingResources(Set.of(), cluster.registry()));
         documents.draft().load();
         ContainerQuota quota = quotas.bucket(entry.name());
         return Optional.of(settings(entry.account(), entry.storagePolicy(),
@@ -74,7 +74,7 @@ record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, Ad
     }
 
     @Override
-    public Checked check(String name, Map<String, String> wanted, Pending pending) throws Exception {
+    public Checked check(String name, Map<String, String> wanted, PendingResources pending) throws Exception {
         var bucket = new ContainerName(name);
         AccountName owner = pending.requireAccount(bucket.namespace(),
                 wanted.getOrDefault("account", AccountName.DEFAULT.value()));
@@ -83,7 +83,7 @@ record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, Ad
                 .namesIn(cluster.registry().namespaces().find(bucket.namespace()));
         if (policy.isPresent() && !policies.contains(policy.get().value())) {
             throw new InvalidSetting("storage-policy",
-                    "there is no such storage policy; " + Suggestion.among(policy.get().value(), policies));
+                    "there is no such storage policy; " + Suggestion.remedyFor(policy.get().value(), policies));
         }
         Map<Limit, Optional<Long>> limits = SettingValues.quotas(wanted, Limit.OBJECTS, Limit.BYTES);
         limits.replaceAll((_, most) -> most.filter(number -> number != Long.MAX_VALUE));
@@ -100,7 +100,7 @@ record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, Ad
                 cluster.store().createContainer(context(owner), bucket, policy);
             }
             documents.draft().store();
-            ContainerQuota _ = quotas.limit(bucket, limits);
+            ContainerQuota _ = quotas.setLimits(bucket, limits);
             return List.of();
         });
     }
@@ -126,7 +126,7 @@ record BucketResources(ClusterNode cluster, S3Gateway gateway, Quotas quotas, Ad
         return warnings;
     }
 
-    private S3Documents documents(AccountName owner, ContainerName bucket, Pending pending) {
+    private S3Documents documents(AccountName owner, ContainerName bucket, PendingResources pending) {
         return new S3Documents(gateway.drafts().of(context(owner), bucket, pending),
                 gateway.drafts().of(context(owner), bucket, pending));
     }

@@ -18,7 +18,7 @@ import jakarta.inject.Singleton;
 
 /** Namespaces, except the default one. */
 @Singleton
-record NamespaceResources(ClusterNode cluster, AdminServer.Facts facts) implements ResourceKind {
+record NamespaceResources(ClusterNode cluster, AdminServer.NodeDescription facts) implements ResourceKind {
     private static final Map<String, Use> KEYS = ResourceKind
             .table(Map.of(Use.KEPT, "region", Use.OPTIONAL, "domain storage-policy slots"));
 
@@ -44,7 +44,7 @@ record NamespaceResources(ClusterNode cluster, AdminServer.Facts facts) implemen
     }
 
     @Override
-    public Checked check(String name, Map<String, String> wanted, Pending pending) throws Exception {
+    public Checked check(String name, Map<String, String> wanted, PendingResources pending) throws Exception {
         S3Configuration s3 = facts.configuration().s3();
         var registry = new NamespaceRegistry(cluster.registry(), facts.configuration().store().storagePolicies(),
                 s3.domain());

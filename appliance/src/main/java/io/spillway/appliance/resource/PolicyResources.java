@@ -38,11 +38,11 @@ record PolicyResources(PolicyRecords records, PolicyRegistry policies, PriceCata
 
     @Override
     public Optional<Map<String, String>> read(String name) {
-        return records.newest(name).map(record -> settings(record.text()));
+        return records.activeVersion(name).map(record -> settings(record.text()));
     }
 
     @Override
-    public Checked check(String name, Map<String, String> wanted, Pending pending) throws Exception {
+    public Checked check(String name, Map<String, String> wanted, PendingResources pending) throws Exception {
         String text = SettingValues.required(wanted, ResourceType.POLICY_TEXT);
         Policy policy = switch (policies.check(NamespaceName.of(name), text, pending.names(ResourceType.TARGET),
                 prices)) {
@@ -54,7 +54,7 @@ record PolicyResources(PolicyRecords records, PolicyRegistry policies, PriceCata
             throw new InvalidSetting("", "the file has another name than its policy; call it "
                     + NamespaceName.local(policy.name()) + ".yaml");
         }
-        Optional<String> obstacle = policies.obstacle(policy);
+        Optional<String> obstacle = policies.activationProblem(policy);
         if (obstacle.isPresent()) {
             throw new InvalidSetting("", obstacle.get());
         }

@@ -22,7 +22,7 @@ import io.spillway.tiering.TierException;
 import org.jspecify.annotations.Nullable;
 
 /** Merges one description into a resource's current settings, by the same rules for every kind. */
-record Reconciliation(ResourceKind kind, String name, ResourceDescription description, Pending pending) {
+record Reconciliation(ResourceKind kind, String name, ResourceDescription description, PendingResources pending) {
     private static final String NONE = "none";
     private static final String MASK = "(secret)";
     /** A stored secret is never sent to a new address. */
@@ -101,14 +101,14 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
             if (NONE.equals(setting.getValue()) && isOptional(setting.getKey())) {
                 wanted.remove(setting.getKey());
             } else {
-                wanted.put(known(setting.getKey(), /* secret= */ false), value(setting));
+                wanted.put(requireKnownKey(setting.getKey(), /* secret= */ false), value(setting));
             }
         }
         for (Map.Entry<String, String> secret : description.secrets().entrySet()) {
-            wanted.put(known(secret.getKey(), /* secret= */ true), value(secret));
+            wanted.put(requireKnownKey(secret.getKey(), /* secret= */ true), value(secret));
         }
         for (String key : description.keptSecrets()) {
-            if (!before.containsKey(known(key, /* secret= */ true))) {
+            if (!before.containsKey(requireKnownKey(key, /* secret= */ true))) {
                 throw new InvalidSetting(key, "its variable is not set, and no value is stored; set the variable");
             }
         }
@@ -133,9 +133,9 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
         return setting.getValue();
     }
 
-    private String known(String key, boolean secret) throws InvalidSetting {
+    private String requireKnownKey(String key, boolean secret) throws InvalidSetting {
         if (kind.use(key).isEmpty()) {
-            throw new InvalidSetting(key, "unknown key; " + Suggestion.among(key, kind.keys().keySet()));
+            throw new InvalidSetting(key, "unknown key; " + Suggestion.remedyFor(key, kind.keys().keySet()));
         }
         if (secret != isSecret(kind, key)) {
             throw new InvalidSetting(key,
@@ -149,10 +149,10 @@ record Reconciliation(ResourceKind kind, String name, ResourceDescription descri
     private List<SettingChange> changes(Map<String, String> before, Map<String, String> after) {
         return Stream.concat(before.keySet().stream(), after.keySet().stream()).distinct().sorted()
                 .filter(key -> !Objects.equals(before.get(key), after.get(key)))
-                .map(key -> new SettingChange(key, shown(before, key), shown(after, key))).toList();
+                .map(key -> new SettingChange(key, maskedValue(before, key), maskedValue(after, key))).toList();
     }
 
-    private @Nullable String shown(Map<String, String> settings, String key) {
+    private @Nullable String maskedValue(Map<String, String> settings, String key) {
         return settings.containsKey(key) && isSecret(kind, key) ? MASK : settings.get(key);
     }
 

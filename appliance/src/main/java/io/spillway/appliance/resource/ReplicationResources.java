@@ -42,7 +42,7 @@ record ReplicationResources(SitePairs pairs, ClusterNode cluster) implements Res
     }
 
     @Override
-    public Checked check(String name, Map<String, String> wanted, Pending pending) throws Exception {
+    public Checked check(String name, Map<String, String> wanted, PendingResources pending) throws Exception {
         Optional<String> paired = cluster.registry().site(NamespaceName.of(name)).map(site -> site.name());
         if (paired.isPresent() && read(name).isEmpty()) {
             throw new InvalidSetting("", "this site calls its peer " + paired.get()
@@ -56,7 +56,7 @@ record ReplicationResources(SitePairs pairs, ClusterNode cluster) implements Res
         List<String> buckets = patterns(wanted, "buckets");
         List<String> strict = patterns(wanted, "strict");
         return new Checked(settings(buckets, strict),
-                pair.ending(buckets).stream().map(bucket -> "Bucket " + bucket + " will NO LONGER be replicated.")
+                pair.bucketsDroppedBy(buckets).stream().map(bucket -> "Bucket " + bucket + " will NO LONGER be replicated.")
                         .toList(),
                 () -> {
                     var _ = pair.replicate(buckets, strict, List.of());

@@ -111,6 +111,6 @@ class ResourceController {
                 RequestNamespace.current().isDefault() || !kind.get().type().isNamespaced()
                         ? wanted.name()
                         : RequestNamespace.qualify(wanted.name()),
-                wanted, new Pending(new HashSet<>(wanted.pending()), directory));
+                wanted, new PendingResources(new HashSet<>(wanted.pending()), directory));
     }
 }

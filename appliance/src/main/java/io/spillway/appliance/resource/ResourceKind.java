@@ -40,7 +40,7 @@ interface ResourceKind {
      *
      * @return what {@link #read} will answer after the write; a new resource may get further defaults
      */
-    Checked check(String name, Map<String, String> wanted, Pending pending) throws Exception;
+    Checked check(String name, Map<String, String> wanted, PendingResources pending) throws Exception;
 
     /** Settings that can be written. Writing may be repeated after a failure. */
     record Checked(Map<String, String> settings, List<String> notes, Write write) {}

@@ -62,12 +62,12 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
 
     @Override
     public Optional<Map<String, String>> read(String name) {
-        return targets.find(name).map(TargetAdministration.Described::record)
+        return targets.find(name).map(TargetAdministration.TargetDescription::record)
                 .map(record -> settings(record.kind(), record.settings(), record.credentials()));
     }
 
     @Override
-    public Checked check(String name, Map<String, String> wanted, Pending pending) throws Exception {
+    public Checked check(String name, Map<String, String> wanted, PendingResources pending) throws Exception {
         TargetRecord.requireName(name);
         TargetRequest request = request(name, wanted);
         TargetProvider provider = providers.of(request.type());
@@ -86,8 +86,8 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
                     ? TargetDiscovery.withDefaultProxy(provider.settings(options))
                     : provider.settings(options));
         }
-        stored.putAll(request.packs());
-        stored.putAll(TargetRateLimit.of(Map.of()).with(TargetRateLimit.among(request.settings())).settings());
+        stored.putAll(request.packSettings());
+        stored.putAll(TargetRateLimit.of(Map.of()).withSettings(TargetRateLimit.extractSettings(request.settings())).settings());
         stored.put(TargetRequest.ENCRYPTION,
                 request.encryption(provider.encryptsByDefault() ? Encryption.ON : Encryption.OFF).toString());
         stored.put(TargetRequest.COMPRESSION, request.compression());
@@ -167,8 +167,8 @@ record TargetResources(TargetAdministration targets, TargetProviders providers, 
             // The primary's target is read-only here only until a promotion.
             settings.remove(TargetOptions.READ_ONLY);
         }
-        settings.put("pack-size", SettingValues.size(TargetRequest.packs(stored).bytes()));
-        settings.put("pack-objects", Integer.toString(TargetRequest.packs(stored).objects()));
+        settings.put("pack-size", SettingValues.size(TargetRequest.packSize(stored).bytes()));
+        settings.put("pack-objects", Integer.toString(TargetRequest.packSize(stored).objects()));
         settings.put(TargetOptions.LAYOUT, TargetRequest.text(TargetRequest.layout(stored)));
         settings.put(TargetRequest.ENCRYPTION, TargetRequest.encryption(stored).toString());
         settings.putIfAbsent(TargetRequest.COMPRESSION, "on");

@@ -43,7 +43,7 @@ record WebhookResources(Webhooks webhooks, SealedWebhooks records) implements Re
     }
 
     @Override
-    public Checked check(String name, Map<String, String> wanted, Pending pending) throws Exception {
+    public Checked check(String name, Map<String, String> wanted, PendingResources pending) throws Exception {
         String account = wanted.getOrDefault("account", AccountName.DEFAULT.value());
         var webhook = new Webhook(name,
                 account.equals("*")

@@ -29,7 +29,7 @@ public final class Training {
     /** How long a cluster is loaded. Packages and benchmarks set it; other builds skip that part. */
     private static final Duration CLUSTER_LOAD = Duration.ofSeconds(Long.getLong("spillway.training.seconds", 0));
     /** This is far above the usual training time, and below the build's timeout. */
-    private static final Duration LONGEST = Duration.ofMinutes(10).plus(CLUSTER_LOAD);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10).plus(CLUSTER_LOAD);
 
     private Training() {}
 
@@ -41,17 +41,17 @@ public final class Training {
         // As the launcher does, or the profiles would name the leak detector's buffer classes.
         System.setProperty("io.netty.leakDetection.level", "disabled");
         System.setProperty("org.apache.ratis.thirdparty.io.netty.leakDetection.level", "disabled");
-        Thread.ofPlatform().daemon().name("training-watch").start(Training::endInTime);
+        Thread.ofPlatform().daemon().name("training-watch").start(Training::abortAfterTimeout);
         try {
-            run(emptied(Path.of(arguments[0]).toAbsolutePath()), Path.of(arguments[1]));
+            run(recreateFolder(Path.of(arguments[0]).toAbsolutePath()), Path.of(arguments[1]));
         } catch (Exception e) {
-            giveUp(e.toString());
+            abort(e.toString());
         }
         System.exit(0);
     }
 
     /** Exits without writing a cache, because a partial cache can crash every later start. */
-    private static void giveUp(String reason) {
+    private static void abort(String reason) {
         System.err.println(NO_CACHE + reason);
         try {
             // Even Runtime.halt writes the cache.
@@ -62,25 +62,25 @@ public final class Training {
         Runtime.getRuntime().halt(1);
     }
 
-    private static void endInTime() {
+    private static void abortAfterTimeout() {
         try {
-            Thread.sleep(LONGEST);
-            giveUp("the training was not over after " + LONGEST);
+            Thread.sleep(TIMEOUT);
+            abort("the training was not over after " + TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static Path emptied(Path folder) throws IOException {
+    private static Path recreateFolder(Path folder) throws IOException {
         FileTrees.delete(folder);
         return Files.createDirectories(folder);
     }
 
     private static void run(Path work, Path commands) throws Exception {
         Path data = work.resolve("data");
-        BufferedReader said = serve(data);
-        URI s3 = address(said, READY);
-        URI login = address(said, PAGES);
+        BufferedReader output = serve(data);
+        URI s3 = address(output, READY);
+        URI login = address(output, PAGES);
         TrainingClient.run(s3, data.resolve("credentials"), BUCKET);
         Process asking = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC", "-XX:AOTCacheOutput=" + commands, "-Xlog:disable", "-Xlog:all=error:stderr",
@@ -94,7 +94,7 @@ public final class Training {
         if (code != 0) {
             throw new IOException("the commands ended with " + code);
         }
-        TrainingClient.look(login, BUCKET);
+        TrainingClient.visitDashboard(login, BUCKET);
         if (CLUSTER_LOAD.isPositive()) {
             ClusterTraining.run(data, s3, BUCKET, CLUSTER_LOAD);
             // The first node has no quorum now, so an orderly stop would wait for timeouts. Halting writes the cache too.
@@ -105,18 +105,18 @@ public final class Training {
     /** Starts the appliance on a thread of its own, which the end of the process stops. */
     private static BufferedReader serve(Path data) throws IOException {
         String address = ClusterTraining.freeAddress();
-        PipedReader said = new PipedReader();
-        PrintWriter out = new PrintWriter(new PipedWriter(said), true);
+        PipedReader output = new PipedReader();
+        PrintWriter out = new PrintWriter(new PipedWriter(output), true);
         Thread.ofPlatform().daemon().name("training-serve").start(() -> {
             SpillwayCommand.run(out, new PrintWriter(System.err, true, StandardCharsets.UTF_8), "serve", "--data",
                     data.toString(), "--s3", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--set", address);
             out.close();
         });
-        return new BufferedReader(said);
+        return new BufferedReader(output);
     }
 
-    private static URI address(BufferedReader said, Pattern form) throws IOException {
-        String line = said.readLine();
+    private static URI address(BufferedReader output, Pattern form) throws IOException {
+        String line = output.readLine();
         Matcher found = form.matcher(line == null ? "" : line);
         if (!found.matches()) {
             throw new IOException("the appliance did not start; it said " + line);

@@ -44,7 +44,7 @@ final class TrainingClient {
             client.createBucket(request -> request.bucket(bucket));
             Random random = new Random(1);
             for (int i = 0; i < ROUNDS; i++) {
-                round(client, bucket, i, random);
+                runRequestRound(client, bucket, i, random);
             }
         } catch (SdkException e) {
             throw new IOException("S3 answered: " + e.getMessage(), e);
@@ -52,7 +52,7 @@ final class TrainingClient {
     }
 
     /** Logs in to the dashboard and opens each page. */
-    static void look(URI login, String bucket) throws IOException {
+    static void visitDashboard(URI login, String bucket) throws IOException {
         try (HttpClient browser = HttpClient.newBuilder().cookieHandler(new CookieManager())
                 .followRedirects(HttpClient.Redirect.NORMAL).build()) {
             for (String page : List.of(login.toString(), "/objects", "/objects/" + bucket,
@@ -71,7 +71,7 @@ final class TrainingClient {
         }
     }
 
-    private static void round(S3Client client, String bucket, int number, Random random) {
+    private static void runRequestRound(S3Client client, String bucket, int number, Random random) {
         byte[] bytes = new byte[SIZES[number % SIZES.length]];
         random.nextBytes(bytes);
         String key = number + (number % 5 == 4 ? ".md" : ".bin");

@@ -53,7 +53,7 @@ public record EngineDirectTargets(PolicyRegistry policies, PolicyScheduler runs,
                         .filter(current -> current.number() == policy.number()
                                 && current.policy().name().equals(policy.policy().name()))
                         .isPresent()
-                && runs.next(policy.policy().name()).isPresent() && !policy.policy().window().opens(now).isAfter(now);
+                && runs.nextRunTime(policy.policy().name()).isPresent() && !policy.policy().window().nextOpenTime(now).isAfter(now);
     }
 
     @Override

@@ -26,7 +26,7 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
         Transitions transitions, ContainerEntries containers, Supplier<Capacity> disks,
         DirectTargets directTargets, Clock clock) implements Tiering {
     @Override
-    public List<PolicyVersion> governing(AccountName account, ContainerName bucket) throws ObjectStoreException {
+    public List<PolicyVersion> governingPolicies(AccountName account, ContainerName bucket) throws ObjectStoreException {
         List<PolicyVersion> governing = new ArrayList<>();
         policies.governing(account.value(), bucket.value()).ifPresent(governing::add);
         Optional<Candidates.ContainerEntry> entry = find(bucket);
@@ -42,10 +42,10 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
     }
 
     @Override
-    public Optional<String> run(PolicyVersion policy) {
+    public Optional<String> requestRun(PolicyVersion policy) {
         String name = policy.policy().name();
         try {
-            runs.ask(name.startsWith(BucketLifecycles.NAME + ":") ? BucketLifecycles.NAME : name, Optional.empty());
+            runs.requestRun(name.startsWith(BucketLifecycles.NAME + ":") ? BucketLifecycles.NAME : name, Optional.empty());
             return Optional.empty();
         } catch (TierException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -54,7 +54,7 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
 
     @Override
     public boolean isScheduled(PolicyVersion policy) {
-        return runs.next(policy.policy().name()).isPresent();
+        return runs.nextRunTime(policy.policy().name()).isPresent();
     }
 
     @Override
@@ -68,7 +68,7 @@ public record EngineTiering(PolicyRegistry policies, PolicyScheduler runs, Tieri
     @Override
     public boolean hasOpenMoves(ContainerName bucket) throws ObjectStoreException {
         Optional<Candidates.ContainerEntry> entry = find(bucket);
-        return entry.isPresent() && !transitions.open(entry.get().ref(), Optional.empty(), 1).isEmpty();
+        return entry.isPresent() && !transitions.openIntents(entry.get().ref(), Optional.empty(), 1).isEmpty();
     }
 
     @Override

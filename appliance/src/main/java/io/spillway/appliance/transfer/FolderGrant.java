@@ -9,13 +9,13 @@ import java.util.OptionalLong;
  * root can read, so its holder gains no access through the appliance. Every node has that key, so the leader can verify it.
  */
 public final class FolderGrant {
-    private static final Duration VALID = Duration.ofMinutes(15);
+    private static final Duration LIFETIME = Duration.ofMinutes(15);
 
     private FolderGrant() {}
 
     /** @param inode of the folder as the command line sees it */
     public static String issue(MasterSeal seal, String folder, long inode, Instant now) {
-        return seal.seal(inode + " " + now.plus(VALID), purpose(folder));
+        return seal.seal(inode + " " + now.plus(LIFETIME), purpose(folder));
     }
 
     /** The inode that a valid grant for this folder names. */

@@ -45,7 +45,7 @@ public final class TransferAnswers {
                         volume(compared, Count.DIFFERENT), volume(compared, Count.EXPIRED),
                         volume(compared, Count.EXTRA))
                 : null;
-        Volume done = volume(copy.get(Count.TOTAL).plus(new Amount(0, job.progress().underWay())));
+        Volume done = volume(copy.get(Count.TOTAL).plus(new Amount(0, job.progress().bytesInFlight())));
         return new TransferAnswer(job.id(), job.request().isExport() ? "export" : "import", job.request().source(),
                 job.request().endpoint().map(URI::toString).orElse(null), job.request().destination(),
                 job.request().account().value(), name(job.state()), name(job.progress().phase()),
@@ -95,7 +95,7 @@ public final class TransferAnswers {
                     + " bucket's policy and releases the local copies of what has moved.");
         }
         long seconds = job.estimate().toSeconds();
-        String assumption = "assuming %d MB/s and %,d objects a second".formatted(TransferJob.ASSUMED_BYTES / 1_000_000,
+        String assumption = "assuming %d MB/s and %,d objects a second".formatted(TransferJob.ASSUMED_BYTES_PER_SECOND / 1_000_000,
                 job.assumedObjects()) + (job.rate() == 0 ? "" : ", limited to " + new DataSize(job.rate()) + "/s");
         if (download.isPresent() && download.get().seconds() > seconds) {
             seconds = download.get().seconds();

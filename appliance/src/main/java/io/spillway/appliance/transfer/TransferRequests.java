@@ -169,7 +169,7 @@ public final class TransferRequests {
         try {
             return grant == null
                     ? OptionalLong.empty()
-                    : FolderGrant.verify(new MasterSeal(MasterKey.ofReaders(masterKey, new SecureRandom())), grant,
+                    : FolderGrant.verify(new MasterSeal(MasterKey.forReadAccessCheck(masterKey, new SecureRandom())), grant,
                             folder, transfers.clock().instant());
         } catch (IOException _) {
             // The configured folders decide, as for a caller without a grant.

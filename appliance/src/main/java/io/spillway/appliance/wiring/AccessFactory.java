@@ -11,7 +11,7 @@ import io.spillway.appliance.credentials.AdminKeys;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.account.SealedAccessKeys;
-import io.spillway.cluster.account.SealedTexts;
+import io.spillway.cluster.account.SealedStateStore;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.CredentialsException;
@@ -39,20 +39,20 @@ final class AccessFactory {
     @Singleton
     SealedAccessKeys accessKeys(MasterKey master, NodeFactory.RootAccess root) throws CredentialsException {
         SealedAccessKeys keys = SealedAccessKeys.open(directory, directory::accessKeys, master, clock, root.key().id());
-        admit(root.key(), keys);
+        registerRootKey(root.key(), keys);
         return keys;
     }
 
     @Singleton
     AdminKeys adminKeys(NodeFactory.RootAccess root, ClusterMembership membership, MasterKey master,
-            AccountKeys accountKeys, SealedTexts texts) throws CredentialsException {
+            AccountKeys accountKeys, SealedStateStore texts) throws CredentialsException {
         var rows = new AdminKeyRows(new AdminKeys.KeyFile(configuration.node().data()), membership, texts);
         var adminKeys = new AdminKeys(rows, root.adminToken(), random, clock);
         membership.onHeartbeat(rows::migrate);
         membership.secrets().whenFilesChange(() -> {
-            master.readAgain();
-            accountKeys.readAgain();
-            adminKeys.readAgain();
+            master.reload();
+            accountKeys.reload();
+            adminKeys.reload();
         });
         return adminKeys;
     }
@@ -63,7 +63,7 @@ final class AccessFactory {
     }
 
     /** Registers the root key at every start, since a crash may have come between writing and registering it. */
-    private static void admit(AccessKey root, AccessKeyRegister keys) throws CredentialsException {
+    private static void registerRootKey(AccessKey root, AccessKeyRegister keys) throws CredentialsException {
         Optional<AccessKey> known = keys.find(root.id());
         if (known.isEmpty()) {
             keys.add(root, Optional.empty());

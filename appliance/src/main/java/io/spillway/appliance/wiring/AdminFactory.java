@@ -8,7 +8,7 @@ import java.time.Duration;
 import io.micronaut.context.ApplicationContext;
 import io.micronaut.context.annotation.Factory;
 import io.spillway.appliance.admin.AdminServer;
-import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.admin.ClusterAudit;
 import io.spillway.appliance.admin.SiteHistory;
 import io.spillway.appliance.configuration.AdminConfiguration;
@@ -44,16 +44,16 @@ final class AdminFactory {
     }
 
     @Singleton
-    Facts facts(Launch launch, NodeIdentity identity, S3Gateway gateway, SwiftFactory.SwiftPort swift,
+    NodeDescription facts(Launch launch, NodeIdentity identity, S3Gateway gateway, SwiftFactory.SwiftPort swift,
             DataDirectory directory) {
-        return new Facts(launch.release(), identity.node(), configuration.s3().uri(gateway.address().getPort()),
+        return new NodeDescription(launch.release(), identity.node(), configuration.s3().uri(gateway.address().getPort()),
                 swift.login(),
                 directory.path(), configuration);
     }
 
     @Singleton
     SiteHistory siteHistory(SitePairs pairs, ClusterNode cluster, Clock clock) {
-        var history = new SiteHistory(cluster.directory().texts(), configuration.node().data(), clock);
+        var history = new SiteHistory(cluster.directory().stateStore(), configuration.node().data(), clock);
         shutdown.add("lag history", history.watch(pairs));
         return history;
     }
@@ -80,7 +80,7 @@ final class AdminFactory {
         var _ = context.getBean(ClusterAudit.class);
         try {
             AdminServer server = shutdown.add("admin port", AdminServer.start(context, admin));
-            membership.forwarding().administeredBy(server.administration());
+            membership.forwarding().setAdminHandler(server.administration());
             Listeners.warnOfPlainHttp("admin", admin.address(), admin.tls().isPresent());
             return server;
         } catch (RuntimeException e) {
@@ -89,7 +89,7 @@ final class AdminFactory {
     }
 
     @Singleton
-    RunFile runFile(Facts facts, AdminServer server) throws IOException {
+    RunFile runFile(NodeDescription facts, AdminServer server) throws IOException {
         RunFile file = new RunFile(facts.s3(), server.address(), ProcessHandle.current().pid(),
                 configuration.admin().tls().map(Tls::certificate));
         file.write(facts.dataDirectory());

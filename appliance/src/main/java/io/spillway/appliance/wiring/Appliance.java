@@ -202,6 +202,6 @@ public final class Appliance implements AutoCloseable {
         var directory = context.getBean(ClusterNode.class).directory();
         context.getBean(ShutdownStack.class).add("job alarms",
                 PeriodicTask.diskBound("job-alarms", JobAlarms.INTERVAL, () -> context.getBean(JobAlarms.class)
-                        .check(directory.leads() ? directory.namespaces().names() : List.of())).start());
+                        .check(directory.isLeader() ? directory.namespaces().names() : List.of())).start());
     }
 }

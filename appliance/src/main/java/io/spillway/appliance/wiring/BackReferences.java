@@ -59,12 +59,12 @@ final class BackReferences {
 
     /** Reads tiered objects within the targets' rate limits. */
     CloudRemoteChunks backgroundReads() {
-        return new CloudRemoteChunks(name -> targets.get().readableAtPace(name).map(target -> monitored(name, target)),
+        return new CloudRemoteChunks(name -> targets.get().readableThrottled(name).map(target -> monitored(name, target)),
                 this::noteCorruptRead);
     }
 
     private ReadableTarget monitored(String name, ReadableTarget target) {
-        return new ReadableTarget(target.identity(), engine.get().watch().watched(name, target.reader()), target.keys(),
+        return new ReadableTarget(target.identity(), engine.get().watch().monitorReads(name, target.reader()), target.keys(),
                 Optional.of(engine.get().restores()));
     }
 

@@ -43,14 +43,14 @@ final class BucketReportFactory {
         });
         AccessLogs logs = new AccessLogs(new ReportDelivery(cluster.store(), clock), buckets,
                 configuration.s3().region(), clock, metrics::accessLogRecordDropped, alarms);
-        InventoryScheduler inventories = new InventoryScheduler(cluster.store(), buckets, directory.texts(), clock,
+        InventoryScheduler inventories = new InventoryScheduler(cluster.store(), buckets, directory.stateStore(), clock,
                 metrics::inventoryFailed, alarms);
         List<PeriodicTask> tasks = List.of(
                 PeriodicTask.of("access-logs", Duration.ofSeconds(1), logs::deliverDue).start(),
                 PeriodicTask.of("report-alarms", Duration.ofSeconds(5),
                         () -> alarms.publish(results -> membership.routes().collect(RESULTS, results))).start(),
                 PeriodicTask.diskBound("inventory", Duration.ofMinutes(10), () -> {
-                    if (directory.leads()) {
+                    if (directory.isLeader()) {
                         inventories.writeDue();
                     }
                 }).start());
@@ -76,7 +76,7 @@ final class BucketReportFactory {
             return entry.isEmpty()
                     ? Optional.empty()
                     : Optional.of(new BucketCatalog.Settings(entry.get().account(),
-                            directory.documents().applied(entry.get().ref())));
+                            directory.documents().appliedDocuments(entry.get().ref())));
         }
     }
 }

@@ -53,7 +53,7 @@ final class ClusterAlarms implements Alerts.Source {
 
     @Override
     public Optional<List<AlarmNotice>> alarms() throws ObjectStoreException {
-        if (!membership.cluster().directory().leads()) {
+        if (!membership.cluster().directory().isLeader()) {
             return Optional.empty();
         }
         if (outage || count.filter(last -> last.at().plus(RECOUNT).isAfter(clock.instant())).isEmpty()) {

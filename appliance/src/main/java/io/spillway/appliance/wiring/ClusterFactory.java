@@ -76,7 +76,7 @@ final class ClusterFactory {
     MasterKeySource masterKeySource(VaultConnection vault) throws StartException {
         Path file = configuration.node().data().resolve(NodeFolders.MASTER_KEY);
         try {
-            if (Files.isReadable(file) && MasterKey.mayBe(file)) {
+            if (Files.isReadable(file) && MasterKey.isKeyFile(file)) {
                 vault.masterKeys().requireUsable(Files.readAllBytes(file));
             }
             return vault.masterKeys();
@@ -103,9 +103,9 @@ final class ClusterFactory {
         try {
             membership.prepare(configuration.node().data().resolve(NodeFolders.DIRECTORY));
             ClusterNode cluster = shutdown.add("object store", ClusterNode.open(settings(membership.member()),
-                    new ClusterNode.Surroundings(authoriser, above.clientReads(), clock, System::nanoTime, random,
+                    new ClusterNode.Dependencies(authoriser, above.clientReads(), clock, System::nanoTime, random,
                             encryption(above, vault))));
-            membership.enter(cluster);
+            membership.joinAndServe(cluster);
             return cluster;
         } catch (ChunkException.VolumeRefused | IOException | DamagedFileException e) {
             boolean damaged = e instanceof DamagedFileException || e.getCause() instanceof DamagedFileException;
@@ -164,7 +164,7 @@ final class ClusterFactory {
                 (switch (configuration.node().profile()) {
                     case SMALL -> ClusterConfiguration.Profile.SMALL;
                     case NORMAL -> ClusterConfiguration.Profile.NORMAL;
-                }).opening(store.openBuckets()).serving(configuration.gatewayLimits().requests()),
+                }).withOpenContainers(store.openBuckets()).withConcurrentRequests(configuration.gatewayLimits().requests()),
                 store.accountLimits(), member);
     }
 }

@@ -53,7 +53,7 @@ record FunctionPrincipals(Authenticator identities) implements WasmRuntime.Princ
         String resources = Stream
                 .concat(function.triggers().stream().flatMap(trigger -> FunctionSettings.bucket(trigger).stream()),
                         invocation.object().map(ObjectRef::container).stream())
-                .map(ContainerName::local).distinct()
+                .map(ContainerName::localName).distinct()
                 .map(bucket -> "\"arn:aws:s3:::" + bucket + "\",\"arn:aws:s3:::" + bucket + "/*\"")
                 .collect(Collectors.joining(","));
         return resources.isEmpty()

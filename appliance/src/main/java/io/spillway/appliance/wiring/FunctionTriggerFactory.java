@@ -42,7 +42,7 @@ final class FunctionTriggerFactory {
         var site = new Site(cluster, membership.peers(), alarms);
         var dispatcher = new Dispatcher(new ClusterNodes(cluster, membership), site, deployments, invoker);
         var triggers = shutdown.add("function triggers", new FunctionTriggers(deployments,
-                new FunctionTriggers.Ports(site, directory.changeLog(), directory.candidates(), directory.texts(),
+                new FunctionTriggers.Ports(site, directory.changeLog(), directory.candidates(), directory.stateStore(),
                         dispatcher, clock)));
         membership.routes().register(INVOKE, dispatcher::serve);
         membership.onHeartbeat(triggers::wake);
@@ -52,7 +52,7 @@ final class FunctionTriggerFactory {
     record Site(ClusterNode cluster, Peers peers, AlarmBook alarms) implements TriggerSite {
         @Override
         public boolean isLeader() {
-            return cluster.directory().leads();
+            return cluster.directory().isLeader();
         }
 
         @Override
@@ -93,7 +93,7 @@ final class FunctionTriggerFactory {
 
         @Override
         public boolean hasClients() {
-            return cluster.isInUse();
+            return cluster.hasActiveClients();
         }
 
         @Override
@@ -113,7 +113,7 @@ final class FunctionTriggerFactory {
             return !membership.isTogether()
                     ? Map.of()
                     : cluster.conscience().nodeScores().stream().filter(node -> !node.isSilent())
-                            .collect(Collectors.toMap(Conscience.NodeScore::node, Conscience.NodeScore::reading));
+                            .collect(Collectors.toMap(Conscience.NodeScore::node, Conscience.NodeScore::readScore));
         }
 
         @Override
@@ -123,7 +123,7 @@ final class FunctionTriggerFactory {
                     ? Set.of()
                     : cluster.directory().metachunks(bucket.get().ref(), object.version().orElseThrow(), 0, 1).stream()
                             .flatMap(first -> replicas(first.location()).stream())
-                            .map(file -> cluster.conscience().located(file).node()).collect(Collectors.toSet());
+                            .map(file -> cluster.conscience().withCurrentNode(file).node()).collect(Collectors.toSet());
         }
 
         private static List<Location.ChunkReplica> replicas(Location location) {

@@ -25,7 +25,7 @@ import io.spillway.functions.request.RequestFunctions;
 import io.spillway.gateway.s3.S3Gateway;
 import io.spillway.gateway.s3.S3GatewayConfiguration;
 import io.spillway.gateway.s3.http.RequestObserver;
-import io.spillway.gateway.s3.http.SiteDoor;
+import io.spillway.gateway.s3.http.PeerSiteHandler;
 import io.spillway.gateway.s3.report.AccessLogs;
 import io.spillway.gateway.s3.storageclass.StorageClasses;
 import io.spillway.gateway.swift.manifest.SwiftFilters;
@@ -56,16 +56,16 @@ final class GatewayFactory {
     /** What counts the requests of every API. */
     record Observers(Metrics metrics, Traffic traffic, ClientLatency latency, AccessLogs accessLogs) {
         void ended(RequestObserver.Request request) {
-            metrics.ended(request);
-            traffic.ended(request);
-            latency.ended(request);
-            accessLogs.ended(request);
+            metrics.onRequestFinished(request);
+            traffic.onRequestFinished(request);
+            latency.onRequestFinished(request);
+            accessLogs.onRequestFinished(request);
         }
     }
 
     @Singleton
     Observers observers(Metrics metrics, Traffic traffic, TieringEngine engine, AccessLogs accessLogs) {
-        return new Observers(metrics, traffic, new ClientLatency(engine.clients()), accessLogs);
+        return new Observers(metrics, traffic, new ClientLatency(engine.moveThrottle()), accessLogs);
     }
 
     @Singleton
@@ -73,15 +73,15 @@ final class GatewayFactory {
             TieringEngine engine,
             Recalls recalls, SitePairs pairs, Observers observers,
             Deployments functions, Invoker invoker) throws StartException {
-        cluster.filterBy(new SwiftFilters(cluster.store(), SwiftFactory.names(cluster),
+        cluster.setFilters(new SwiftFilters(cluster.store(), SwiftFactory.names(cluster),
                 new RequestFunctions(functions, invoker, Runtime.getRuntime().maxMemory() / 8, clock), clock));
         RequestLog requestLog = new RequestLog(Map.of());
 
         var classes = new TargetClasses(policies, engine, recalls, cluster.directory().levels());
         S3Gateway gateway = shutdown.add("S3 port",
-                startGateway(cluster.store(), links.over(keys), classes, door(pairs), iam, request -> {
+                startGateway(cluster.store(), links.withLinkAliases(keys), classes, siteEndpoint(pairs), iam, request -> {
                     observers.ended(request);
-                    requestLog.ended(request);
+                    requestLog.onRequestFinished(request);
                 }));
         // The peer's long polls would keep the gateway from draining, so they end first.
         shutdown.add("calls of the peer site", pairs);
@@ -90,7 +90,7 @@ final class GatewayFactory {
     }
 
     private S3Gateway startGateway(ObjectStore store, AccessKeys keys,
-            StorageClasses classes, SiteDoor site, IamApi iam,
+            StorageClasses classes, PeerSiteHandler site, IamApi iam,
             RequestObserver observer) throws StartException {
         S3Configuration s3 = configuration.s3();
         HostPort address = s3.address();
@@ -106,26 +106,26 @@ final class GatewayFactory {
         }
     }
 
-    private static SiteDoor door(SitePairs pairs) {
-        return new SiteDoor() {
+    private static PeerSiteHandler siteEndpoint(SitePairs pairs) {
+        return new PeerSiteHandler() {
             @Override
-            public Optional<Visit> admit(String path, String authorization) {
-                return pairs.admit(path, authorization).map(visit -> new Visit() {
+            public Optional<PeerRequest> admit(String path, String authorization) {
+                return pairs.admit(path, authorization).map(visit -> new PeerRequest() {
                     @Override
                     public boolean isNew() {
                         return visit.isNew();
                     }
 
                     @Override
-                    public byte[] answer(byte[] call) throws IOException {
+                    public byte[] respond(byte[] call) throws IOException {
                         return visit.answer(call);
                     }
                 });
             }
 
             @Override
-            public Optional<Instant> asOf(NamespaceName namespace) {
-                return pairs.find(namespace).flatMap(SitePair::asOf);
+            public Optional<Instant> replicatedUpTo(NamespaceName namespace) {
+                return pairs.find(namespace).flatMap(SitePair::recoveryPoint);
             }
         };
     }

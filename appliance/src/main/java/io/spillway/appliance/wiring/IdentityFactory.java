@@ -45,7 +45,7 @@ final class IdentityFactory {
 
     @Singleton
     ShareLinks shareLinks(ClusterNode cluster) {
-        return new ShareLinks(cluster.directory().texts(), cluster.directory().levels(), store, random, clock);
+        return new ShareLinks(cluster.directory().stateStore(), cluster.directory().levels(), store, random, clock);
     }
 
     @Singleton
@@ -73,16 +73,16 @@ final class IdentityFactory {
         return new IamService(store, authenticator, providers, new IamService.Observer() {
             @Override
             public boolean canAudit() {
-                return AuditLog.hasRoom();
+                return AuditLog.hasCapacity();
             }
 
             @Override
-            public void changed(String who, String action, Map<String, String> subject, String client) {
+            public void onChange(String who, String action, Map<String, String> subject, String client) {
                 audit.get().replicate(AuditLog.write(who, action, subject, 200, client));
             }
 
             @Override
-            public void ended(String action, int status) {
+            public void onRequestEnd(String action, int status) {
                 metrics.iamEnded(action, status);
             }
         }, random, clock);

@@ -14,7 +14,7 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
-import io.spillway.cluster.account.SealedTexts;
+import io.spillway.cluster.account.SealedStateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.state.SecretStore;
 import io.spillway.cluster.directory.Directory;
@@ -53,9 +53,9 @@ final class KeyFactory {
         try {
             MasterKey master = MasterKey.load(configuration.node().data().resolve(NodeFolders.MASTER_KEY),
                     !directory.holdsSecrets(), source, random);
-            if (!opens(master, directory)) {
-                nodes.secrets().takeMasterKey();
-                master.readAgain();
+            if (!canDecryptAccessKeys(master, directory)) {
+                nodes.secrets().fetchMasterKey();
+                master.reload();
             }
             return master;
         } catch (IOException e) {
@@ -65,8 +65,8 @@ final class KeyFactory {
 
     @Singleton
     AccountKeys accountKeys(MasterKey master, ClusterMembership membership) throws IOException {
-        return AccountKeys.open(configuration.node().data(), master, membership.secrets()::spread, random, clock)
-                .createdAtRoot(membership.peers());
+        return AccountKeys.open(configuration.node().data(), master, membership.secrets()::replicateToMajority, random, clock)
+                .createKeysAtRootLeader(membership.peers());
     }
 
     @Singleton
@@ -95,24 +95,24 @@ final class KeyFactory {
     }
 
     @Singleton
-    SealedTexts sealedTexts(MasterKey master) {
-        return new SealedTexts(directory.texts(), master);
+    SealedStateStore sealedTexts(MasterKey master) {
+        return new SealedStateStore(directory.stateStore(), master);
     }
 
     @Singleton
-    ChannelStore alertChannels(SealedTexts texts) {
+    ChannelStore alertChannels(SealedStateStore texts) {
         return new ChannelStore(texts);
     }
 
     @Singleton
-    JobStore transferRecords(SealedTexts texts) {
+    JobStore transferRecords(SealedStateStore texts) {
         return new JobStore(texts);
     }
 
     @Singleton
     MasterKeyRotation masterKeyRotation(MasterKey master, List<SecretStore> stores, AccountKeys accounts,
             ClusterMembership membership) {
-        var rotation = new MasterKeyRotation(master, stores, accounts, renewedWith(membership));
+        var rotation = new MasterKeyRotation(master, stores, accounts, rotationPeers(membership));
         rotation.resume();
         return rotation;
     }
@@ -123,19 +123,19 @@ final class KeyFactory {
                 () -> directory.levels().current());
     }
 
-    private static boolean opens(MasterKey master, DirectoryEngine directory) {
+    private static boolean canDecryptAccessKeys(MasterKey master, DirectoryEngine directory) {
         try {
-            SealedAccessKeys.requireOpen(directory.accessKeys(), master);
+            SealedAccessKeys.requireDecryptable(directory.accessKeys(), master);
             return true;
         } catch (IllegalStateException _) {
             return false;
         }
     }
 
-    private static MasterKeyRotation.Others renewedWith(ClusterMembership nodes) {
-        return new MasterKeyRotation.Others() {
+    private static MasterKeyRotation.ClusterPeers rotationPeers(ClusterMembership nodes) {
+        return new MasterKeyRotation.ClusterPeers() {
             @Override
-            public boolean areThere() {
+            public boolean hasPeers() {
                 return nodes.isTogether();
             }
 
@@ -145,15 +145,15 @@ final class KeyFactory {
             }
 
             @Override
-            public void unite() throws IOException {
-                nodes.secrets().unite();
+            public void syncKeyFiles() throws IOException {
+                nodes.secrets().syncAllNodes();
             }
 
             @Override
             public void awaitWrites() throws IOException {
                 try {
                     // A recently deposed leader keeps trying to write its sealed secrets for this long.
-                    Thread.sleep(Directory.PATIENCE.plusSeconds(1));
+                    Thread.sleep(Directory.PROPOSAL_TIMEOUT.plusSeconds(1));
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
                     throw new InterruptedIOException("the appliance is shutting down");

@@ -37,12 +37,12 @@ final class LeaderTerm implements Leadership {
         this.node = node;
         this.term = directory.term();
         // Other nodes draw on first use, so that an election or a slow leader does not end their start.
-        this.epoch = directory.leads() ? new Epoch(directory.drawTerm(), node) : null;
+        this.epoch = directory.isLeader() ? new Epoch(directory.allocateTerm(), node) : null;
     }
 
     @Override
-    public boolean isOurs() {
-        return directory.leads();
+    public boolean isLeader() {
+        return directory.isLeader();
     }
 
     @Override
@@ -50,7 +50,7 @@ final class LeaderTerm implements Leadership {
         long now = directory.term();
         if (epoch == null || now != term) {
             try {
-                epoch = new Epoch(directory.drawTerm(), node);
+                epoch = new Epoch(directory.allocateTerm(), node);
                 term = now;
             } catch (IOException e) {
                 throw new UncheckedIOException("tiering is waiting for a quorum of the root group: " + e.getMessage(),
@@ -62,14 +62,14 @@ final class LeaderTerm implements Leadership {
 
     @Override
     public Epoch epoch(ContainerRef bucket) throws ObjectStoreException {
-        Tenure tenure = directory.groups().tenure(bucket).orElseThrow(BucketEpochs::deposed);
+        Tenure tenure = directory.groups().tenure(bucket).orElseThrow(BucketEpochs::leaderChangedError);
         if (tenure.equals(Tenure.OF_ROOT)) {
             return epoch();
         }
         try {
             Epoch drawn = drawOnce(tenure);
             if (!directory.groups().tenure(bucket).equals(Optional.of(tenure))) {
-                throw BucketEpochs.deposed();
+                throw BucketEpochs.leaderChangedError();
             }
             return drawn;
         } catch (IOException e) {
@@ -78,7 +78,7 @@ final class LeaderTerm implements Leadership {
     }
 
     @Override
-    public Optional<String> place() {
+    public Optional<String> nodeLabel() {
         return directory.members().stream().filter(member -> GroupMember.nodeOf(member.name()).equals(node))
                 .map(member -> GroupMember.addressOf(member).toString()).findFirst();
     }
@@ -94,7 +94,7 @@ final class LeaderTerm implements Leadership {
             if (epochs.size() == MAX_EPOCHS) {
                 epochs.clear();
             }
-            known = new Epoch(directory.drawTerm(), node);
+            known = new Epoch(directory.allocateTerm(), node);
             epochs.put(tenure, known);
         }
         return known;

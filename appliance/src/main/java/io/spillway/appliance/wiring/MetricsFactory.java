@@ -70,16 +70,16 @@ final class MetricsFactory {
                 new Metrics(new StateMetrics.Sources(view, directory.garbage(), targets, policies, engine, moves,
                         statistics, backups, webhooks, alerts, keys, transfers.jobs(),
                         cluster.upkeep()::progress,
-                        () -> directory.leads() ? jobs.get().count(directory.namespaces()) : Map.of(),
+                        () -> directory.isLeader() ? jobs.get().count(directory.namespaces()) : Map.of(),
                         certificates(), configuration.node().data().resolve(NodeFolders.DIRECTORY), logs::dropped,
-                        cluster.readNotes()::uncounted,
+                        cluster.readNotes()::uncountedReads,
                         namespace -> pairs.find(namespace).flatMap(SitePair::lag),
-                        () -> directory.leads()
+                        () -> directory.isLeader()
                                 ? protection.get().latest().map(ProtectionSurvey.Result::rows).orElse(List.of())
                                 : List.of(),
                         directory.namespaces(),
                         directory.levels(), promises, clock)).withCache(cache)
-                        .withGroups(directory.groups(), cluster.conscience()::reaches));
+                        .withGroups(directory.groups(), cluster.conscience()::isReachable));
     }
 
     @Singleton
@@ -92,14 +92,14 @@ final class MetricsFactory {
 
     @Singleton
     UsageLedger ledger(ClusterNode node) {
-        return new UsageLedger(node.directory().texts());
+        return new UsageLedger(node.directory().stateStore());
     }
 
     @Singleton
     Statistics statistics(UsageLedger ledger, ClusterMembership membership, ClusterView view, TierStatistics census,
             PriceCatalog prices,
             SitePairs pairs) {
-        return shutdown.add("statistics", new Statistics(directory.texts(), ledger, directory::leads,
+        return shutdown.add("statistics", new Statistics(directory.stateStore(), ledger, directory::isLeader,
                 () -> membership.routes().collect(TRAFFIC, ""), view, census, prices,
                 pairs.of(NamespaceName.DEFAULT)::lag, configuration.rpo(), clock));
     }

@@ -57,7 +57,7 @@ final class NodeFactory {
             // Two nodes need each other for every write, so a node that could not start must not join.
             Listeners.requireFree("s3.address", configuration.s3().address());
             Listeners.requireFree("admin.address", configuration.admin().address());
-            folders.join(volumes -> ClusterJoin.ask(bootstrap.invitation().get(),
+            folders.join(volumes -> ClusterJoin.requestAdmission(bootstrap.invitation().get(),
                     bootstrap.address().orElseGet(NodeAddress::ofThisMachine), volumes, clock));
         }
         return shutdown.add("data directory", folders.claim());
@@ -73,7 +73,7 @@ final class NodeFactory {
         Path data = directory.path();
         NodeIdentity identity = directory.identity()
                 .orElseThrow(() -> new IllegalStateException(data + " was claimed without an identity"));
-        NativeLibraries.keepIn(data.resolve(NodeFolders.NATIVE));
+        NativeLibraries.useFolder(data.resolve(NodeFolders.NATIVE));
         return NodeFolders.convertFirstFormat(data, identity, clock);
     }
 
@@ -86,6 +86,6 @@ final class NodeFactory {
     RootAccess rootAccess(DataDirectory directory, Launch launch, AccessKeyGenerator generator)
             throws CredentialsException, IOException {
         return new RootAccess(RootCredentials.ensure(directory.path(), launch.environment(),
-                () -> generator.next(AccountName.DEFAULT)), AdminToken.ensure(directory.path(), random));
+                () -> generator.next(AccountName.DEFAULT)), AdminToken.readOrCreate(directory.path(), random));
     }
 }

@@ -4,7 +4,7 @@ import java.time.Clock;
 
 import io.micronaut.context.BeanProvider;
 import io.micronaut.context.annotation.Factory;
-import io.spillway.appliance.admin.OwnApi;
+import io.spillway.appliance.admin.LocalAdminApi;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.schedule.PeriodicTask;
@@ -37,13 +37,13 @@ final class NotificationFactory {
 
     @Singleton
     Alerts alerts(ChannelStore channels, ClusterMembership membership, NodeIdentity identity,
-            BeanProvider<ClusterView> view, BeanProvider<OwnApi> admin, TieringEngine engine,
+            BeanProvider<ClusterView> view, BeanProvider<LocalAdminApi> admin, TieringEngine engine,
             TargetAdministration targets, AccountKeys keys, TierStatistics census, Clock clock,
             ShutdownStack shutdown) {
         var active = new ActiveAlarms(engine, targets, keys, clock);
         var source = new ClusterAlarms(membership, identity, () -> admin.get().address(), view::get, active, census,
                 clock);
-        var alerts = new Alerts(channels, membership.cluster().directory().texts(), source,
+        var alerts = new Alerts(channels, membership.cluster().directory().stateStore(), source,
                 clock);
         shutdown.add("alerts", PeriodicTask.diskBound("alerts", Alerts.CHECK_INTERVAL, alerts::check).start());
         return alerts;

@@ -63,7 +63,7 @@ final class PolicyFactory {
     @Singleton
     PriceCatalog prices(TargetRecords targets, TargetProviders providers, PriceContract contract) {
         return new PriceCatalog(targets, providers,
-                new EnteredPrices(directory.texts(), targets, directory.levels(), clock), contract.text(),
+                new EnteredPrices(directory.stateStore(), targets, directory.levels(), clock), contract.text(),
                 configuration.tier().disks());
     }
 
@@ -85,11 +85,11 @@ final class PolicyFactory {
             PriceContract contract, AlarmBook alarms, ClusterMembership membership) {
         contract.alarm().ifPresent(alarm -> alarms.raise("prices", alarm));
         policies.frozen().forEach((policy, why) -> alarms.raise("policy " + policy, why));
-        policies.lookAtEmptied(alarms);
+        policies.updateEvacuationAlarms(alarms);
         var scheduler = shutdown.add("policy scheduler",
-                new PolicyScheduler(engine, policies, records, clock, directory::leads,
-                        new PendingReads(membership)::store));
-        scheduler.tellOfLastRuns();
+                new PolicyScheduler(engine, policies, records, clock, directory::isLeader,
+                        new PendingReads(membership)::flushAllNodes));
+        scheduler.restoreLastRunAlarms();
         return scheduler;
     }
 
@@ -106,9 +106,9 @@ final class PolicyFactory {
             OpenTargets targets, TierStatistics statistics) {
         return shutdown
                 .add("policy promises",
-                        new Promises(directory.texts(), directory.levels(), identity.node(), directory::leads, policies,
+                        new Promises(directory.stateStore(), directory.levels(), identity.node(), directory::isLeader, policies,
                                 prices,
-                                new Promises.Meters(moves::byPolicy, targets::billed, target -> statistics.forPlans()
+                                new Promises.Meters(moves::byPolicy, targets::billedTraffic, target -> statistics.forPlans()
                                         .map(count -> count.of(target)).map(in -> in.bytes() + in.deadBytes())),
                                 clock));
     }

@@ -26,8 +26,8 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
         RemoteChunks chunks,
         TieringEngine engine) implements LocalTargets {
     @Override
-    public void lookAgain() {
-        engine.lookAtTargetsSoon();
+    public void refreshOwnership() {
+        engine.scheduleTargetCheck();
     }
 
     @Override
@@ -51,22 +51,22 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
 
     @Override
     public String keys(Set<AccountName> accounts) {
-        return accountKeys.share(accounts);
+        return accountKeys.exportKeys(accounts);
     }
 
     @Override
     public String sseKeys(Set<AccountName> accounts) {
-        return accountKeys.shareSse(accounts);
+        return accountKeys.exportSseKeys(accounts);
     }
 
     @Override
     public boolean lacksKey(String id) {
-        return accountKeys.lacks(id);
+        return accountKeys.isUnknown(id);
     }
 
     @Override
-    public void takeKeys(String keys, Predicate<AccountName> shared) throws IOException {
-        accountKeys.takeOver(namespace, keys, shared);
+    public void importKeys(String keys, Predicate<AccountName> shared) throws IOException {
+        accountKeys.mergeSiteKeys(namespace, keys, shared);
     }
 
     @Override
@@ -76,7 +76,7 @@ public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, 
 
     @Override
     public Set<String> destroyedKeys() {
-        return accountKeys.destroyed();
+        return accountKeys.destroyedIds();
     }
 
     @Override

@@ -16,14 +16,14 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
-import io.spillway.cluster.account.SealedTexts;
+import io.spillway.cluster.account.SealedStateStore;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.state.StateTable;
-import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedWebhooks;
@@ -66,15 +66,15 @@ final class ReplicationFactory {
     }
 
     @Singleton
-    SiteCopies standbyCopies(BackReferences above) {
+    SiteReplicaVerifier standbyCopies(BackReferences above) {
         return (site, container, versions, read) -> cluster.directory().findContainer(container)
                 .flatMap(bucket -> above.sitePairs().find(bucket.name().namespace())).map(SitePair::copies)
-                .orElse(SiteCopies.NONE).look(site, container, versions, read);
+                .orElse(SiteReplicaVerifier.NONE).verifyReplicas(site, container, versions, read);
     }
 
     @Singleton
     LocalSettings settings(PolicyRegistry policies, PolicyRecords records, TargetTables targets,
-            SealedWebhooks webhooks, UsageLedger ledger, SealedTexts texts,
+            SealedWebhooks webhooks, UsageLedger ledger, SealedStateStore texts,
             TieringEngine engine, BackupScheduler backups, Configuration configuration) {
         List<StateTable> tables = new ArrayList<>(targets.tables());
         tables.addAll(List.of(new PolicyTable(policies, records, cluster.directory(), clock),
@@ -82,7 +82,7 @@ final class ReplicationFactory {
         return LocalSettings.of(tables, texts, features(configuration), (peer, target) -> {
             Optional<List<String>> warnings = targets.takeOver(peer, target);
             if (warnings.isPresent()) {
-                engine.lookAtTargetsSoon();
+                engine.scheduleTargetCheck();
                 try {
                     var _ = backups.begin(target);
                 } catch (TierException e) {
@@ -119,21 +119,21 @@ final class ReplicationFactory {
             PolicyRegistry policies,
             AlarmBook alarms, ClusterMembership membership, BackReferences above, Configuration configuration) {
         var pairs = shutdown.add("site replication", new SitePairs(cluster.directory().namespaces(), sites,
-                namespace -> new SiteContext(cluster, cluster.reader(above.clientReads()), sites.in(namespace), keys,
+                namespace -> new SiteContext(cluster, cluster.reader(above.clientReads()), sites.forNamespace(namespace), keys,
                         identities, functions,
                         new ReplicatedTargets(namespace, targets, accountKeys, above.backgroundReads(), engine),
                         settings, identity.cluster(), chosenBy(policies), alarms(namespace, alarms),
-                        membership.forwarding()::askForSite,
+                        membership.forwarding()::forwardSiteCall,
                         clock,
                         random, configuration.rpo())));
-        membership.forwarding().sitesAnsweredBy(pairs::answerForOther);
+        membership.forwarding().setSiteHandler(pairs::handleForwardedCall);
         return pairs;
     }
 
     private static BucketSelector chosenBy(PolicyRegistry policies) {
         return new BucketSelector() {
             @Override
-            public boolean isChosen(String site, AccountName account, ContainerName bucket) {
+            public boolean isSelected(String site, AccountName account, ContainerName bucket) {
                 return policies.isReplicated(account.value(), bucket.value(), site);
             }
 

@@ -72,21 +72,21 @@ final class SwiftFactory {
         ContainerNames names = names(cluster);
         Expirer expirer = new Expirer(cluster.store(), names.catalog(), clock);
         shutdown.add("Swift expiry", PeriodicTask.diskBound("swift-expiry", EXPIRY_INTERVAL, () -> {
-            if (cluster.directory().leads()) {
+            if (cluster.directory().isLeader()) {
                 expirer.run();
             }
         }).start());
         boolean secure = configuration.s3().tls().isPresent();
         var service = new SwiftService(
                 new SwiftService.Settings(secure, configuration.s3().region(),
-                        configuration.gatewayLimits().patience().transfer()),
+                        configuration.gatewayLimits().timeouts().transfer()),
                 cluster.store(), names, new NodeDirectory(cluster.directory(), rows),
                 new Tokens(keys, keys::expires, keystone(), clock), expirer, clock);
         RequestLog log = new RequestLog(Map.of("api", "swift"));
         try {
             int port = gateway.listen(new InetSocketAddress(address.host(), address.port()), service, request -> {
                 observers.ended(request);
-                log.ended(request);
+                log.onRequestFinished(request);
                 metrics.swiftEnded(request.operation(), request.status());
             }).getPort();
             Listeners.warnOfPlainHttp("swift", address, secure);
@@ -123,7 +123,7 @@ final class SwiftFactory {
         public void setAccountMetadata(AccountName account, String document) throws ObjectStoreException {
             rows.awaitWritable(account, "Swift account metadata");
             // This also creates the account of a Keystone project.
-            rows.adopt(account + ROW, document);
+            rows.applyReplicatedRow(account + ROW, document);
         }
 
         @Override

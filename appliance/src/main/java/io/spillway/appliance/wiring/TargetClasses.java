@@ -31,8 +31,8 @@ public record TargetClasses(PolicyRegistry policies, TieringEngine engine,
     }
 
     @Override
-    public boolean takesObjects(NamespaceName namespace, String storageClass) {
-        return policies.targetOf(namespace, storageClass).filter(engine::takesObjects).isPresent();
+    public boolean acceptsObjects(NamespaceName namespace, String storageClass) {
+        return policies.targetOf(namespace, storageClass).filter(engine::acceptsObjects).isPresent();
     }
 
     @Override

@@ -81,10 +81,10 @@ final class TargetFactory {
     @Singleton
     OpenTargets targets(TargetRecords records, TargetProviders providers, AccountKeys keys,
             ClusterMembership membership) throws IOException {
-        var host = new Timelines.Host(identity.cluster(), directory.texts(), directory::awaitCurrent, directory::leads,
+        var host = new Timelines.Host(identity.cluster(), directory.stateStore(), directory::awaitCurrent, directory::isLeader,
                 membership.peers(), directory.levels(), new MachineFile(configuration.node().data()), clock,
                 Ticker.SYSTEM);
-        var budget = shutdown.add("target budgets", new TargetBudget(directory.texts(), identity.node(), clock));
+        var budget = shutdown.add("target budgets", new TargetBudget(directory.stateStore(), identity.node(), clock));
         membership.onHeartbeat(() -> {
             if (!directory.groups().leadsAll()) {
                 budget.publish();
@@ -111,7 +111,7 @@ final class TargetFactory {
 
     @Singleton
     LineSpeeds lineSpeeds(TargetRecords records) {
-        return new LineSpeeds(directory.texts(), records, directory.levels(), clock);
+        return new LineSpeeds(directory.stateStore(), records, directory.levels(), clock);
     }
 
     @Singleton
@@ -122,7 +122,7 @@ final class TargetFactory {
     @Singleton
     EvacuationJobs evacuationJobs(Evacuations evacuations) {
         return shutdown.add("evacuations", new EvacuationJobs(evacuations,
-                new JobRunner.Host(new JobHistory(directory.texts(), directory.levels()), directory::leads, clock)));
+                new JobRunner.Host(new JobHistory(directory.stateStore(), directory.levels()), directory::isLeader, clock)));
     }
 
     @Singleton

@@ -11,7 +11,7 @@ import io.spillway.cluster.api.job.JobHistory;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.restore.RemoteRemains;
-import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.datadirectory.NodeIdentity;
@@ -83,16 +83,16 @@ final class TieringFactory {
 
     @Singleton
     TieringEngine engine(OpenTargets targets, PolicyRegistry policies, MeteredTransitions transitions,
-            LocalCapacity capacity, SiteCopies copies, BackReferences above, ClusterMembership membership,
+            LocalCapacity capacity, SiteReplicaVerifier copies, BackReferences above, ClusterMembership membership,
             AccountKeys keys)
             throws IOException {
         var ports = new TieringPorts(
                 rows(directory, transitions),
                 new TieringPorts.Store(cluster.reader(above.backgroundReads()), cluster.localChunks(),
-                        new LocalPool(capacity::raw, ClusterNode.COLLECT_EVERY, capacity::overhead), cluster::isInUse,
+                        new LocalPool(capacity::raw, ClusterNode.GC_INTERVAL, capacity::overhead), cluster::hasActiveClients,
                         new ManifestSegments(cluster.store(), SwiftFactory.names(cluster),
                                 name -> directory.findContainer(name).map(bucket -> bucket.ref())),
-                        keys::destroyed),
+                        keys::destroyedIds),
                 targets, policies, copies,
                 new TieringPorts.Node(identity.cluster(),
                         new LeaderTerm(directory, identity.node(), membership.peers()),
@@ -101,14 +101,14 @@ final class TieringFactory {
         var engine = shutdown.add("tiering engine", new TieringEngine(ports, configuration.tier().engine(),
                 new TieringTools(clock, random, Failpoints.NONE)));
         targets.checkKeys(engine.alarmBook());
-        cluster.verification().refetchBy(engine.protector().copies()::refetch);
+        cluster.verification().setRefetch(engine.protector().copyJobs()::refetch);
         return engine;
     }
 
     private static TieringPorts.Directory rows(DirectoryEngine view, Transitions transitions) {
         return new TieringPorts.Directory(transitions, view.candidates(), view.metachunks(), view.garbage(),
                 view.expiry(),
-                view.remoteObjects(), view.backups(), view.namespaceBackups(), view.texts(), view::time, view.levels(),
+                view.remoteObjects(), view.backups(), view.namespaceBackups(), view.stateStore(), view::time, view.levels(),
                 view.history(), view.history());
     }
 
@@ -125,17 +125,17 @@ final class TieringFactory {
     @Singleton
     BackupScheduler backups(TieringEngine engine, TargetRecords targets, OpenTargets open, AccountKeys keys) {
         return shutdown.add("backup scheduler", new BackupScheduler(engine, targets,
-                new BackupSchedule(directory.texts(), configuration.tier().backupInterval(), clock),
-                new RestoreCheck(engine, open, keys, directory.texts(), directory.levels()), directory::settingsStamp,
-                new JobRunner.Host(new JobHistory(directory.texts(), directory.levels()), engine::isOurTurn, clock)));
+                new BackupSchedule(directory.stateStore(), configuration.tier().backupInterval(), clock),
+                new RestoreCheck(engine, open, keys, directory.stateStore(), directory.levels()), directory::settingsStamp,
+                new JobRunner.Host(new JobHistory(directory.stateStore(), directory.levels()), engine::isRootLeader, clock)));
     }
 
     @Singleton
     RollbackJobs rollbacks(TieringEngine engine) {
         return shutdown.add("rollbacks",
                 new RollbackJobs(directory.history(), directory.candidates(), engine.readability(),
-                        cluster.rewrites()::copyOnTop, engine.protector().copies(), directory.levels(),
-                        new JobRunner.Host(directory.texts(), engine::isOurTurn, clock), random));
+                        cluster.rewrites()::copyAsCurrent, engine.protector().copyJobs(), directory.levels(),
+                        new JobRunner.Host(directory.stateStore(), engine::isRootLeader, clock), random));
     }
 
     @Singleton
@@ -151,7 +151,7 @@ final class TieringFactory {
 
     @Singleton
     TierStatistics statistics(AccountKeys keys) {
-        return new TierStatistics(rows(directory, directory.transitions()), keys, new TierStatistics.Lost(
+        return new TierStatistics(rows(directory, directory.transitions()), keys, new TierStatistics.LostObjectSources(
                 cluster.restoreLosses(), directory, cluster.localChunks()), clock);
     }
 

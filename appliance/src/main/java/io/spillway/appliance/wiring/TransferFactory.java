@@ -72,10 +72,10 @@ final class TransferFactory {
                 // Two jobs together take at most half of the store's write buffers.
                 switch (configuration.node().profile()) {
                     case SMALL -> 16;
-                    case NORMAL -> Math.clamp(cluster.conscience().bulkWrites(), 32, 128);
+                    case NORMAL -> Math.clamp(cluster.conscience().bulkWriteConcurrency(), 32, 128);
                 }, clock, cluster.directory().levels());
         TransferJobs jobs = shutdown.add("imports and exports", new TransferJobs(store, transfers,
-                new JobRunner.Host(cluster.directory().texts(), cluster.directory()::leads, clock),
+                new JobRunner.Host(cluster.directory().stateStore(), cluster.directory()::isLeader, clock),
                 (subject, message) -> message.ifPresentOrElse(text -> alarms.raise(subject, text),
                         () -> alarms.clear(subject)),
                 random));

@@ -198,7 +198,7 @@ class AccessTest {
         try (AdminServer crowded = start(AdminConfiguration.Metrics.OPEN, REQUEST_PATIENCE);
                 Socket operator = open(crowded)) {
             assertThat(statusOnOpenConnection(operator)).isEqualTo("HTTP/1.1 200 OK");
-            for (int i = 0; i < Connections.MOST + 8; i++) {
+            for (int i = 0; i < Connections.MAX_CONNECTIONS + 8; i++) {
                 strangers.add(open(crowded));
             }
 

@@ -17,7 +17,7 @@ import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.account.Quotas;
 import io.spillway.cluster.api.account.AccessKeyRegister;
 import io.spillway.cluster.api.object.RequestContext.Principal.AccountPrincipal;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.functions.registry.DryRuns;
 import io.spillway.functions.registry.FunctionCatalog;
@@ -33,23 +33,23 @@ public final class AdminFixture {
     public record Ports(ClusterView view, AccessKeyRegister keys, AccessKeyGenerator generator, Quotas quotas,
             Clock clock, TierOnDisk.Tier tier, Metrics metrics) {}
 
-    public static AdminServer start(AdminConfiguration configuration, AdminKeys keys, AdminServer.Facts facts,
+    public static AdminServer start(AdminConfiguration configuration, AdminKeys keys, AdminServer.NodeDescription facts,
             Ports ports) throws CertificateException {
         return start(configuration, keys, facts, ports, Duration.ofMinutes(10));
     }
 
-    static AdminServer start(AdminConfiguration configuration, AdminKeys keys, AdminServer.Facts facts, Ports ports,
+    static AdminServer start(AdminConfiguration configuration, AdminKeys keys, AdminServer.NodeDescription facts, Ports ports,
             Duration timeout) throws CertificateException {
         ApplicationContext context = new PartialContext(AdminServer.context(configuration), List.of());
         context.getEnvironment()
                 .addPropertySource(PropertySource.of("test", AdminServer.properties(configuration.address())));
         TierOnDisk.Tier tier = ports.tier();
-        try (var idle = new Statistics(new KeptTexts.InMemoryTexts(), new UsageLedger(new KeptTexts.InMemoryTexts()),
+        try (var idle = new Statistics(new StateStore.InMemoryStateStore(), new UsageLedger(new StateStore.InMemoryStateStore()),
                 () -> false, List::of, ports.view(),
                 tier.census(), tier.prices(), Optional::empty, Duration.ofMinutes(5), ports.clock())) {
             context.registerSingleton(idle);
         }
-        List.of(new SiteHistory(new KeptTexts.InMemoryTexts(), facts.dataDirectory(), ports.clock()), ports.view(),
+        List.of(new SiteHistory(new StateStore.InMemoryStateStore(), facts.dataDirectory(), ports.clock()), ports.view(),
                 ports.keys(), ports.generator(),
                 ports.quotas(), ports.clock(), facts, configuration, keys,
                 AdminServer.ConnectionRules.of(configuration, timeout), ports.metrics(),

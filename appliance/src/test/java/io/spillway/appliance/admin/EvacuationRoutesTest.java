@@ -224,7 +224,7 @@ class EvacuationRoutesTest {
     @Test
     void theKeysLeaveATargetThatIsRemoved() throws Exception {
         encrypt("deep");
-        assertThat(tier.routes().engine().backUp("deep", _ -> {}).orElseThrow().complete()).isTrue();
+        assertThat(tier.routes().engine().backUp("deep", _ -> {}).orElseThrow().isComplete()).isTrue();
         assertThat(keysIn("deep")).isNotEmpty();
         Files.move(folder.resolve("deep"), folder.resolve("away"));
         assertThatExceptionOfType(RefusedException.class).isThrownBy(() -> client.delete("/v1/targets/deep"))
@@ -254,9 +254,9 @@ class EvacuationRoutesTest {
     @Test
     void aPlainBackupInAnEncryptedTargetIsUsedOnlyIfTheOperatorTrustsIt() throws Exception {
         tier.createBucket("raw");
-        assertThat(tier.routes().engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+        assertThat(tier.routes().engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         encrypt("cold");
-        Path key = Files.writeString(folder.resolve("key"), tier.routes().encryption().renewRecovery().made().text());
+        Path key = Files.writeString(folder.resolve("key"), tier.routes().encryption().rotateRecoveryKey().result().text());
         List<String> words = new ArrayList<>(List.of("restore", "--rehearse", "--from", "cold", "--type", "directory",
                 "--path", folder.resolve("cold").toString(), "--recovery-key", key.toString(), "--data",
                 folder.resolve("again").toString()));

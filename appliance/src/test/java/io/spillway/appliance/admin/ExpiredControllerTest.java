@@ -43,7 +43,7 @@ class ExpiredControllerTest {
             node.routes().targets().add(new TargetRequest("cold", "directory",
                     Map.of("path", folder.resolve("target").toString()), Map.of()));
             expireAll(node);
-            assertThat(node.routes().engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.routes().engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         Map<?, ?> restored = restore(folder);
         var identity = new NodeIdentity(NodeIdentity.FORMAT,

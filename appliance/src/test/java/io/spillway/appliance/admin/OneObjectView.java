@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
-import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.configuration.Configuration.ConfigurationException;
 import io.spillway.cluster.api.account.AccountUsage;
@@ -46,7 +46,7 @@ public final class OneObjectView implements ClusterView {
     public static final ClusterId CLUSTER = new ClusterId(new UUID(0, 1));
     public static final NodeId NODE = new NodeId(new UUID(0, 2));
     public static final VolumeId VOLUME = new VolumeId(new UUID(0, 3));
-    public static final Facts FACTS = new Facts("1.2.3", NODE, URI.create("http://127.0.0.1:9320"), Optional.empty(),
+    public static final NodeDescription FACTS = new NodeDescription("1.2.3", NODE, URI.create("http://127.0.0.1:9320"), Optional.empty(),
             Path.of("/srv/spillway"), defaults());
     private static final VersionId VERSION = new VersionId("0".repeat(31) + "4");
     private static final StoragePolicyName POLICY = new StoragePolicyName("single");
@@ -87,7 +87,7 @@ public final class OneObjectView implements ClusterView {
         if (!ref.version().orElse(VERSION).equals(VERSION)) {
             throw new ObjectStoreException.NoSuchVersion(ref);
         }
-        ObjectStat stat = new ObjectStat(ref.at(VERSION), Optional.empty(), 40, "etag", Instant.EPOCH,
+        ObjectStat stat = new ObjectStat(ref.atVersion(VERSION), Optional.empty(), 40, "etag", Instant.EPOCH,
                 ObjectAttributes.NONE,
                 new Tags(Map.of("project", "apollo")), List.of(), POLICY, ObjectStat.STANDARD, List.of(),
                 ObjectLock.NONE);

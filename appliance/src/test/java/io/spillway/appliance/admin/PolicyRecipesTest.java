@@ -181,7 +181,7 @@ class PolicyRecipesTest {
         assertThat(run()).containsExactly(0L);
         assertThat(report().problems()).singleElement().asString().contains("raw has no object lock");
 
-        tier.store().setObjectLock(context("client"), BUCKET, ObjectLock.Settings.PLAIN);
+        tier.store().setObjectLock(context("client"), BUCKET, ObjectLock.Settings.NO_DEFAULT_RETENTION);
         assertThat(run()).containsExactly(2L);
         assertThat(run()).containsExactly(0L);
         assertThat(apply(RETAIN.formatted("compliance", 2) + ", { name: end, when: 'true', then: { expire: {} } }"))
@@ -202,11 +202,11 @@ class PolicyRecipesTest {
     @Test
     void neitherALifecycleNorALongerGovernanceRuleWeakensARetention() throws Exception {
         tier.keepVersions("raw");
-        tier.store().setObjectLock(context("client"), BUCKET, ObjectLock.Settings.PLAIN);
+        tier.store().setObjectLock(context("client"), BUCKET, ObjectLock.Settings.NO_DEFAULT_RETENTION);
         put("twice", "twice");
         String rules = RETAIN.formatted("governance", 9).replace("lock", "all") + ","
                 + RETAIN.formatted("compliance", 2);
-        PlanAnswer later = PolicyPlanCommand.complete(operator,
+        PlanAnswer later = PolicyPlanCommand.planAndWait(operator,
                 Map.of("text", text(rules).get("text"), "at", "2040-01-01T00:00:00Z"), QUIET);
         SoftAssertions softly = new SoftAssertions();
         softly.assertThatThrownBy(() -> operator.call(PolicyCalls.applyConfirmed(later)))
@@ -232,7 +232,7 @@ class PolicyRecipesTest {
     void theCapacityPolicyIsExplainedAndInTheOutlook() throws Exception {
         put("a", "b");
         pass(2);
-        PlanAnswer plan = PolicyPlanCommand.complete(operator, Map.of("text", """
+        PlanAnswer plan = PolicyPlanCommand.planAndWait(operator, Map.of("text", """
                 apiVersion: spillway/v1
                 policy: room
                 applies: { account: "*", containers: ["*"] }
@@ -294,7 +294,7 @@ class PolicyRecipesTest {
     }
 
     private PlanAnswer plan(String rules) throws Exception {
-        return PolicyPlanCommand.complete(operator, text(rules), QUIET);
+        return PolicyPlanCommand.planAndWait(operator, text(rules), QUIET);
     }
 
     /** Returns what the plan has promised for each rule. */
@@ -306,7 +306,7 @@ class PolicyRecipesTest {
     /** Returns what each rule has done. */
     private List<Long> run() throws Exception {
         if (tier.routes().runs().runDue() == 0) {
-            tier.routes().runs().ask("p", Optional.empty());
+            tier.routes().runs().requestRun("p", Optional.empty());
             assertThat(tier.routes().runs().runDue()).isOne();
         }
         return report().rules().stream().map(RunReport.RuleCount::planned).toList();

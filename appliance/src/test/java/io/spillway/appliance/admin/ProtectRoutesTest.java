@@ -116,7 +116,7 @@ class ProtectRoutesTest {
         apply(author, plan);
 
         assertThatThrownBy(() -> tier.routes().targets().remove("cold")).hasMessageContaining("policy safe protects");
-        tier.routes().targets().empty("old", Optional.of(new Evacuation("cold", false)));
+        tier.routes().targets().setEvacuation("old", Optional.of(new Evacuation("cold", false)));
         assertThatThrownBy(() -> plan(text("*", "{ target: old }"))).hasMessageContaining("is being emptied");
         operator.post("/v1/targets", Map.of("name", "deep", "type", "directory", "settings",
                 Map.of("path", folder.resolve("deep").toString(), "class", "DEEP_ARCHIVE")));
@@ -133,9 +133,9 @@ class ProtectRoutesTest {
         new Random(1).nextBytes(noise);
         tier.put("raw-1", "a", noise);
         apply(author, plan(text("*", "{ target: cold }")));
-        tier.routes().engine().protector().roundNow();
+        tier.routes().engine().protector().runRoundsNow();
 
-        TierStatistics.InTarget there = tier.routes().census().recent(Optional.empty()).of("cold");
+        TierStatistics.TargetTotals there = tier.routes().census().recent(Optional.empty()).of("cold");
         assertThat(there.objects()).isOne();
         assertThat(there.bytes()).isBetween(20_000L, 21_000L);
         assertThat(there.bytesOnlyThere()).isZero();
@@ -206,7 +206,7 @@ class ProtectRoutesTest {
     }
 
     private PlanAnswer plan(Map<String, Object> change) throws Exception {
-        return PolicyPlanCommand.complete(author, change, new PrintWriter(Writer.nullWriter()));
+        return PolicyPlanCommand.planAndWait(author, change, new PrintWriter(Writer.nullWriter()));
     }
 
     private static void apply(AdminClient client, PlanAnswer plan) throws Exception {

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import io.spillway.admin.SiteAnswer.ProofAnswer;
 import io.spillway.admin.SiteAnswer.ProvenAnswer;
 import io.spillway.admin.SiteHistoryAnswer.LagAnswer;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.replication.status.ReplicationLag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +24,7 @@ class SiteHistoryTest {
 
     @TempDir
     private Path folder;
-    private final KeptTexts texts = new KeptTexts.InMemoryTexts();
+    private final StateStore texts = new StateStore.InMemoryStateStore();
     private Instant now = BEGINNING;
 
     @Test
@@ -32,7 +32,7 @@ class SiteHistoryTest {
         SiteHistory history = new SiteHistory(texts, folder, () -> now);
         for (int i = 0; i < 2 * 24 * 60 * 60; i++) {
             now = BEGINNING.plusSeconds(i);
-            history.note(Optional.of(new ReplicationLag(Duration.ofSeconds(i == 100_000 ? 90 : 1), 0, 0, 0)));
+            history.recordLag(Optional.of(new ReplicationLag(Duration.ofSeconds(i == 100_000 ? 90 : 1), 0, 0, 0)));
         }
 
         List<LagAnswer> lag = history.answer().lag();
@@ -40,7 +40,7 @@ class SiteHistoryTest {
         assertThat(lag).hasSizeBetween(180, 360);
         assertThat(lag.getFirst().at()).isBefore(now.minus(Duration.ofHours(24)));
         assertThat(lag.stream().mapToLong(LagAnswer::behindMillis).max()).hasValue(90_000);
-        history.note(Optional.empty());
+        history.recordLag(Optional.empty());
         assertThat(history.answer().lag()).as("of a pair that is no more").isEmpty();
     }
 
@@ -48,12 +48,12 @@ class SiteHistoryTest {
     void certificatesOutliveARestartAndTheOldestGoFirst() {
         SiteHistory history = new SiteHistory(texts, folder, () -> now);
         for (int i = 0; i < 60; i++) {
-            history.keep(certificate(i, 1));
+            history.saveReport(certificate(i, 1));
         }
         assertThat(new SiteHistory(texts, folder, () -> now).answer().proofs()).hasSize(50).first()
                 .isEqualTo(certificate(59, 1));
 
-        history.keep(certificate(60, 12_000));
+        history.saveReport(certificate(60, 12_000));
         assertThat(new SiteHistory(texts, folder, () -> now).answer().proofs()).as("one for very many buckets")
                 .containsExactly(certificate(60, 12_000));
         assertThat(Files.exists(folder.resolve("site-certificates.jsonl"))).isTrue();
@@ -64,7 +64,7 @@ class SiteHistoryTest {
         SiteHistory first = new SiteHistory(texts, folder, () -> now);
         SiteHistory second = new SiteHistory(texts, other, () -> now);
         assertThat(second.answer().proofs()).isEmpty();
-        first.keep(certificate(1, 1));
+        first.saveReport(certificate(1, 1));
         for (int seconds = 1; seconds <= 3; seconds++) {
             now = now.plusSeconds(60);
             (seconds < 3 ? first : second).sample(Optional.of(new ReplicationLag(Duration.ofSeconds(seconds), 0, 0, 0)),
@@ -76,9 +76,9 @@ class SiteHistoryTest {
 
     @Test
     void reportsInTheFileOfAnEarlierReleaseAreKept() {
-        new SiteHistory(new KeptTexts.InMemoryTexts(), folder, () -> now).keep(certificate(1, 1));
+        new SiteHistory(new StateStore.InMemoryStateStore(), folder, () -> now).saveReport(certificate(1, 1));
         SiteHistory history = new SiteHistory(texts, folder, () -> now);
-        history.keep(certificate(2, 1));
+        history.saveReport(certificate(2, 1));
         assertThat(history.answer().proofs()).hasSize(2);
     }
 

@@ -212,7 +212,7 @@ class TierRoutesTest {
         RunAnswer run = run("archive", Instant.now().plus(Duration.ofDays(31)));
         client.post("/v1/policies/archive/runs/" + run.run() + "/settle", Map.of("seconds", 30));
         var held = tier.engine().remoteObjects()
-                .byTarget(tier.engine().candidates().containers(Optional.empty(), 1).getFirst().ref()).get("cold");
+                .usageByTarget(tier.engine().candidates().containers(Optional.empty(), 1).getFirst().ref()).get("cold");
         assertThat(held.objects()).isEqualTo(5);
         assertThat(held.remoteObjects()).as("two and two, and one alone").isEqualTo(3);
     }
@@ -301,7 +301,7 @@ class TierRoutesTest {
         limitCold("20MiB/s");
         assertThat(plan(change).rules().getLast().time())
                 .hasToString("about 50 seconds, by the measured 2 KiB/s and the target's limit of 20MiB/s");
-        assertThat(tier.routes().recalls().reading("cold", 1, 100 << 10).download().seconds()).isEqualTo(100);
+        assertThat(tier.routes().recalls().estimateReads("cold", 1, 100 << 10).download().seconds()).isEqualTo(100);
 
         client.execute(TargetCalls.remove("cold", /* lost= */ true));
         client.post("/v1/targets", target("cold", "elsewhere"));

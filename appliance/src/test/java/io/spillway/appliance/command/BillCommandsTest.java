@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.BillAnswer;
-import io.spillway.policy.price.Place;
+import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
 import org.assertj.core.data.Offset;
@@ -106,18 +106,18 @@ class BillCommandsTest {
     @ParameterizedTest
     @CsvSource({"bulk, 2, 0.505", "expedited, 10, 5.005"})
     void aRehydrationPaysForAWeekOfItsHotCopy(String speed, double retrieval, double requests) {
-        Tariff archive = PriceBooks.ours().find(new Place("azure", "eastus", "archive")).orElseThrow();
+        Tariff archive = PriceBooks.builtIn().find(new TariffId("azure", "eastus", "archive")).orElseThrow();
 
-        assertThat(archive.recalling(1000, 1000, 100L << 30, speed).cost().amount())
+        assertThat(archive.estimateRecall(1000, 1000, 100L << 30, speed).cost().amount())
                 .isCloseTo(retrieval + requests + 0.0004 + 2.08 * 7 / 30, Offset.offset(1e-9));
     }
 
     @ParameterizedTest
     @CsvSource({"expedited, 10, 1", "expedited, 1024, 103", "standard, 1024, 15"})
     void highPriorityRehydratesTenGibibytesAnHour(String speed, long gibibytes, int hours) {
-        Tariff archive = PriceBooks.ours().find(new Place("azure", "eastus", "archive")).orElseThrow();
+        Tariff archive = PriceBooks.builtIn().find(new TariffId("azure", "eastus", "archive")).orElseThrow();
 
-        assertThat(archive.recalling(1, 1, (double) (gibibytes << 30), speed).hours()).isEqualTo(hours);
+        assertThat(archive.estimateRecall(1, 1, (double) (gibibytes << 30), speed).hours()).isEqualTo(hours);
     }
 
     @Test

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 import io.spillway.appliance.admin.AdminFixture;
 import io.spillway.appliance.admin.AdminServer;
-import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.admin.OneObjectView;
 import io.spillway.appliance.configuration.AdminConfiguration;
 import io.spillway.appliance.configuration.HostPort;
@@ -55,12 +55,12 @@ class ClientCommandTest {
         SecureRandom random = new SecureRandom();
         tier = TierOnDisk.open(folder);
         tier.createBucket(OneObjectView.BUCKET.value());
-        token = AdminToken.ensure(data, random);
+        token = AdminToken.readOrCreate(data, random);
         keys = tier.keys();
         server = AdminFixture.start(new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(),
                 AdminConfiguration.Metrics.OPEN),
                 new AdminKeys(new AdminKeys.KeyFile(data), token, random, Clock.systemUTC()),
-                new Facts("1.2.3", OneObjectView.NODE, S3, Optional.empty(), data, OneObjectView.FACTS.configuration()),
+                new NodeDescription("1.2.3", OneObjectView.NODE, S3, Optional.empty(), data, OneObjectView.FACTS.configuration()),
                 new AdminFixture.Ports(new OneObjectView(), keys, new AccessKeyGenerator(random),
                         tier.quotas(), Clock.systemUTC(),
                         tier.routes(), tier.metrics(new OneObjectView())));
@@ -479,7 +479,7 @@ class ClientCommandTest {
         Path tls = Path.of("..", "connectors", "s3-gateway", "src", "test", "resources", "tls");
         Path certificate = Files.copy(tls.resolve("ec.crt"), other.resolve("admin.crt"));
         Path key = Files.copy(tls.resolve("ec.key"), other.resolve("admin.key"));
-        Secret secret = AdminToken.ensure(other, new SecureRandom());
+        Secret secret = AdminToken.readOrCreate(other, new SecureRandom());
         AdminConfiguration configuration = new AdminConfiguration(new HostPort("127.0.0.1", 0),
                 Optional.of(new Tls(certificate, key)), AdminConfiguration.Metrics.OPEN);
         try (AdminServer https = AdminFixture.start(configuration,

@@ -83,7 +83,7 @@ abstract class DisasterScenario {
     }
 
     void renewRecoveryKey(TierOnDisk node) throws Exception {
-        keep(node, node.routes().encryption().renewRecovery().made());
+        keep(node, node.routes().encryption().rotateRecoveryKey().result());
     }
 
     private void keep(TierOnDisk node, RecoveryKey key) throws Exception {

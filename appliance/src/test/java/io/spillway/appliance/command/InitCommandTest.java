@@ -25,7 +25,7 @@ class InitCommandTest {
         assertThat(run.code()).isZero();
         assertThat(run.out()).contains("data directory " + data + " of cluster ",
                 "made volume    " + data.resolve("volume"));
-        assertThat(DirectoryChunkVolume.isAt(data.resolve("volume"))).isTrue();
+        assertThat(DirectoryChunkVolume.existsAt(data.resolve("volume"))).isTrue();
     }
 
     @Test
@@ -37,8 +37,8 @@ class InitCommandTest {
                 "volumes=" + first + "," + second);
 
         assertThat(run.code()).isZero();
-        assertThat(DirectoryChunkVolume.isAt(first)).isTrue();
-        assertThat(DirectoryChunkVolume.isAt(second)).isTrue();
+        assertThat(DirectoryChunkVolume.existsAt(first)).isTrue();
+        assertThat(DirectoryChunkVolume.existsAt(second)).isTrue();
         assertThat(folder.resolve("data/volume")).doesNotExist();
     }
 

@@ -82,7 +82,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
     private List<String> failOver() throws Exception {
         primary.close();
         var _ = following.promote(true);
-        following.remove();
+        following.unpair();
         return secondary.routes().targets().takeOver("cold").details();
     }
 
@@ -173,7 +173,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
         await(() -> {
             ahead = ahead.plusDays(8);
             var _ = secondary.routes().engine().collect();
-            return secondary.routes().targets().left("cold").objects() == 0;
+            return secondary.routes().targets().pendingGarbage("cold").objects() == 0;
         });
 
         assertThatThrownBy(() -> secondary.routes().targets().remove("cold")).hasMessageContaining("only copy");
@@ -186,10 +186,10 @@ class RestoreAfterFailoverTest extends DisasterScenario {
     void shreddingRemovesTheFormerOwnersCopyOfTheKey() throws Exception {
         failOver();
 
-        assertThat(secondary.routes().encryption().shred(AccountName.DEFAULT).left()).isEmpty();
+        assertThat(secondary.routes().encryption().shred(AccountName.DEFAULT).problems()).isEmpty();
 
-        assertThat(secondary.routes().keys().destroyed()).isNotEmpty();
-        for (String id : secondary.routes().keys().destroyed()) {
+        assertThat(secondary.routes().keys().destroyedIds()).isNotEmpty();
+        for (String id : secondary.routes().keys().destroyedIds()) {
             assertThat(files("cold", "/keys/" + id)).isEmpty();
         }
     }
@@ -215,7 +215,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
 
     @Test
     void aKeptCopyDoesNotHideTheFormerOwnersLaterChanges() throws Exception {
-        leading.end(List.of("hot-1", "hot-2"));
+        leading.stopReplicating(List.of("hot-1", "hot-2"));
         tier(primary, "hot-1", "later", "cold");
         failOver();
         tier(secondary, "hot-1", "own", "cold");
@@ -238,7 +238,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
 
     @Test
     void aTakeoverWarnsOfKeptCopiesAndReusedNames() throws Exception {
-        leading.end(List.of("hot-1"));
+        leading.stopReplicating(List.of("hot-1"));
         tier(primary, "hot-1", "later", "cold");
         failOver();
         secondary.createBucket("archive");
@@ -249,7 +249,7 @@ class RestoreAfterFailoverTest extends DisasterScenario {
 
     @Test
     void aDeletedCopyDoesNotHideTheFormerOwnersLaterChanges() throws Exception {
-        leading.end(List.of("hot-2"));
+        leading.stopReplicating(List.of("hot-2"));
         tier(primary, "hot-2", "later", "cold");
         failOver();
         deleteBucket(secondary, "hot-2");
@@ -263,12 +263,12 @@ class RestoreAfterFailoverTest extends DisasterScenario {
     void aFailoverCompletesAShredThatTheSecondaryMissedAndSparesLaterWrites() throws Exception {
         door.stop(0);
         var _ = primary.routes().encryption().shred(AccountName.DEFAULT);
-        Set<String> destroyed = primary.routes().keys().destroyed();
+        Set<String> destroyed = primary.routes().keys().destroyedIds();
         failOver();
         tier(secondary, "hot-2", "later", "cold");
         backUp(secondary, "cold");
 
-        assertThat(secondary.routes().keys().destroyed()).isEqualTo(destroyed);
+        assertThat(secondary.routes().keys().destroyedIds()).isEqualTo(destroyed);
         for (String id : destroyed) {
             assertThat(files("cold", "/keys/" + id)).isEmpty();
         }

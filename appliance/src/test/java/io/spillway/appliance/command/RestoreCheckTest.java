@@ -84,7 +84,7 @@ class RestoreCheckTest extends DisasterScenario {
     }
 
     private void auditAndCheck() throws Exception {
-        var _ = node.routes().engine().auditor().ask("cold");
+        var _ = node.routes().engine().auditor().requestAudit("cold");
         await(() -> node.routes().engine().auditor().reports().getFirst().over());
         check();
     }

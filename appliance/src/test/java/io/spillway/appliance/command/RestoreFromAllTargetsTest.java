@@ -81,14 +81,14 @@ class RestoreFromAllTargetsTest extends DisasterScenario {
     @Test
     void aKeyThatWasShreddedWhileTheNamedTargetWasAwayStaysDestroyed() throws Exception {
         Files.move(folder.resolve("cold"), folder.resolve("unmounted"));
-        assertThat(old.routes().encryption().shred(AccountName.DEFAULT).left()).hasSize(1);
-        Set<String> destroyed = old.routes().keys().destroyed();
+        assertThat(old.routes().encryption().shred(AccountName.DEFAULT).problems()).hasSize(1);
+        Set<String> destroyed = old.routes().keys().destroyedIds();
         old.close();
         Files.move(folder.resolve("unmounted"), folder.resolve("cold"));
 
         TierOnDisk restored = start(restore("cold"));
 
-        assertThat(restored.routes().keys().destroyed()).isEqualTo(destroyed);
+        assertThat(restored.routes().keys().destroyedIds()).isEqualTo(destroyed);
         assertThatThrownBy(() -> restored.read("docs", "first")).isInstanceOf(ObjectStoreException.class);
     }
 

@@ -25,18 +25,18 @@ class SiteCommandTest {
 
     @Test
     void aFewLateObjectsStandForManyUnlessAllAreAskedFor() {
-        assertThat(SiteCommand.text(site(NOW, 190, 0), 10).lines().filter(line -> line.contains("is late since")))
+        assertThat(SiteCommand.format(site(NOW, 190, 0), 10).lines().filter(line -> line.contains("is late since")))
                 .hasSize(10);
-        assertThat(SiteCommand.text(site(NOW, 190, 0), 10))
+        assertThat(SiteCommand.format(site(NOW, 190, 0), 10))
                 .endsWith("and 180 more late objects; see them with: spillway site status --late\n");
-        assertThat(SiteCommand.text(site(NOW, 190, 0), Integer.MAX_VALUE)).endsWith("and 90 more late objects\n");
-        assertThat(SiteCommand.text(site(NOW, 10, 0), 10)).doesNotContain("more late");
+        assertThat(SiteCommand.format(site(NOW, 190, 0), Integer.MAX_VALUE)).endsWith("and 90 more late objects\n");
+        assertThat(SiteCommand.format(site(NOW, 10, 0), 10)).doesNotContain("more late");
     }
 
     @Test
     void timesAreThoseOfPeople() {
-        assertThat(SiteCommand.text(site(NOW, 0, 0), 10)).contains("complete up to 2026-12-22T12:00:00Z\n");
-        assertThat(SiteCommand.text(site(Instant.EPOCH, 0, 0), 10)).contains("is not complete yet")
+        assertThat(SiteCommand.format(site(NOW, 0, 0), 10)).contains("complete up to 2026-12-22T12:00:00Z\n");
+        assertThat(SiteCommand.format(site(Instant.EPOCH, 0, 0), 10)).contains("is not complete yet")
                 .doesNotContain("1970");
     }
 
@@ -44,13 +44,13 @@ class SiteCommandTest {
     void aCopyThatStaysIsNamed() {
         SiteAnswer site = new SiteAnswer("WRITES", "cloud", null, 1, List.of("*"), NOW, NOW, List.of(),
                 List.of("own"), List.of("archive"), null, 0, null);
-        assertThat(SiteCommand.text(site, 10)).contains("only this site has: own\n",
+        assertThat(SiteCommand.format(site, 10)).contains("only this site has: own\n",
                 "no longer replicated; cloud keeps its copy: archive\n");
     }
 
     @Test
     void whatWaitsForADecisionIsNamed() {
-        assertThat(SiteCommand.text(site(NOW, 0, 3), 10))
+        assertThat(SiteCommand.format(site(NOW, 0, 3), 10))
                 .contains("left behind by a lost site: 3 changes; see them with: spillway site left-behind list");
     }
 }

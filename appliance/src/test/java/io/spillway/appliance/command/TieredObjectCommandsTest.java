@@ -46,7 +46,7 @@ class TieredObjectCommandsTest {
         tier.routes().runs().start();
         server = AdminFixture.start(
                 new AdminConfiguration(new HostPort("127.0.0.1", 0), Optional.empty(), AdminConfiguration.Metrics.OPEN),
-                new AdminKeys(new AdminKeys.KeyFile(folder), AdminToken.ensure(folder, random), random, clock),
+                new AdminKeys(new AdminKeys.KeyFile(folder), AdminToken.readOrCreate(folder, random), random, clock),
                 OneObjectView.FACTS,
                 new AdminFixture.Ports(tier.view(identity), tier.keys(), new AccessKeyGenerator(random), tier.quotas(),
                         clock, tier.routes(), tier.metrics(new OneObjectView())));
@@ -83,8 +83,8 @@ class TieredObjectCommandsTest {
     }
 
     private static void audit(String target) throws Exception {
-        tier.routes().engine().auditor().ask(target).orElseThrow();
-        tier.routes().engine().auditor().look();
+        tier.routes().engine().auditor().requestAudit(target).orElseThrow();
+        tier.routes().engine().auditor().runDueAudits();
     }
 
     private static Path pack(String target) throws Exception {
@@ -186,7 +186,7 @@ class TieredObjectCommandsTest {
                 .contains("waiting: the budget of target next is used up until ");
 
         Files.move(folder.resolve("leaving"), folder.resolve("unmounted"));
-        tier.routes().engine().lookAtTargets();
+        tier.routes().engine().checkTargets();
         assertThat(spillway("target", "evacuate", "leaving")).contains("waiting: target leaving: paused: ");
         assertThat(spillway("target", "evacuate", "leaving", "--json")).contains("\"waits\":[\"target leaving");
         assertThat(spillway("target", "evacuate", "leaving", "--pause")).doesNotContain("waits");

@@ -38,8 +38,8 @@ class ConfigurationDocumentTest {
         StringBuilder table = new StringBuilder("| key | value | default | meaning |\n|---|---|---|---|\n");
         for (Key<?> key : Keys.ALL) {
             String value = key.type().name() + (key.shape() == Key.Shape.LIST ? ", a list" : "");
-            String fallback = key.fallback().isEmpty() ? "–" : "`" + key.fallback() + "`";
-            table.append("| `%s` | %s | %s | %s |\n".formatted(key.name(), value, fallback, key.meaning()));
+            String fallback = key.defaultValue().isEmpty() ? "–" : "`" + key.defaultValue() + "`";
+            table.append("| `%s` | %s | %s | %s |\n".formatted(key.name(), value, fallback, key.description()));
         }
         return table.toString();
     }

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import io.spillway.appliance.text.GeneratedDocument;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.state.StateKind;
-import io.spillway.cluster.api.state.StatePlace;
+import io.spillway.cluster.api.state.StateLocation;
 import org.junit.jupiter.api.Test;
 
 /** Generates the table of {@code docs/reference/state.md} from the catalogue. */
@@ -34,10 +34,10 @@ class StateDocumentTest {
 
     private static String row(StateKind kind) {
         String scope = switch (kind.place()) {
-            case StatePlace.BucketTables _ -> "bucket";
-            case StatePlace.DataFiles files -> files.shared() ? "appliance" : "node";
-            case StatePlace.Tables tables -> scope(tables.owner());
-            case StatePlace.Rows rows -> scope(rows.owner());
+            case StateLocation.BucketTables _ -> "bucket";
+            case StateLocation.DataFiles files -> files.shared() ? "appliance" : "node";
+            case StateLocation.Tables tables -> scope(tables.owner());
+            case StateLocation.Rows rows -> scope(rows.owner());
         };
         String secret = switch (kind.secrecy()) {
             case PLAIN -> "no";
@@ -64,7 +64,7 @@ class StateDocumentTest {
                 secret, restore, site);
     }
 
-    private static String scope(StatePlace.Owner owner) {
-        return owner == StatePlace.Owner.APPLIANCE || owner == StatePlace.Owner.ALL ? "appliance" : "namespace";
+    private static String scope(StateLocation.Owner owner) {
+        return owner == StateLocation.Owner.APPLIANCE || owner == StateLocation.Owner.ALL ? "appliance" : "namespace";
     }
 }

@@ -103,9 +103,9 @@ class RootCredentialsTest {
 
     @Test
     void theAdministrationTokenIsMadeOnceForItsOwnerAlone() throws Exception {
-        Secret token = AdminToken.ensure(folder, random);
+        Secret token = AdminToken.readOrCreate(folder, random);
 
-        assertThat(AdminToken.ensure(folder, random)).isEqualTo(token);
+        assertThat(AdminToken.readOrCreate(folder, random)).isEqualTo(token);
         assertThat(AdminToken.read(folder)).isEqualTo(token);
         assertThat(token.reveal()).hasSize(43);
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(folder.resolve("admin-token"))))

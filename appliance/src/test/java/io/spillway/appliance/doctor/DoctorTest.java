@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 import io.spillway.appliance.configuration.Configuration;
 import io.spillway.appliance.doctor.Doctor.Finding;
-import io.spillway.appliance.doctor.Doctor.Grade;
+import io.spillway.appliance.doctor.Doctor.Severity;
 import io.spillway.appliance.node.NodeFolders;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class DoctorTest {
     void aSoundNodeHasNoFailure() throws Exception {
         List<Finding> findings = examine(Clock.systemUTC());
 
-        assertThat(findings).noneMatch(finding -> finding.grade() == Grade.FAILURE);
+        assertThat(findings).noneMatch(finding -> finding.grade() == Severity.FAILURE);
         assertThat(findings).anyMatch(finding -> finding.what().contains("a time service synchronizes the clock"));
         try (Stream<Path> left = Files.list(folder.resolve("data"))) {
             assertThat(left.map(Path::toString)).noneMatch(name -> name.contains("doctor"));
@@ -56,9 +56,9 @@ class DoctorTest {
         List<Finding> findings = examine(Clock.systemUTC(), "volumes=" + folder.resolve("unmounted"),
                 "s3.address=0.0.0.0:9320");
 
-        assertThat(findings).contains(new Finding(Grade.FAILURE, "others can read or change " + token,
+        assertThat(findings).contains(new Finding(Severity.FAILURE, "others can read or change " + token,
                 "chmod 600 " + token));
-        assertThat(findings).anyMatch(finding -> finding.grade() == Grade.FAILURE
+        assertThat(findings).anyMatch(finding -> finding.grade() == Severity.FAILURE
                 && finding.what().equals("there is no volume at " + folder.resolve("unmounted")));
         assertThat(findings).anyMatch(finding -> finding.what().contains("no time service runs"));
         assertThat(findings).anyMatch(finding -> finding.what().contains("plain HTTP to other machines")
@@ -72,10 +72,10 @@ class DoctorTest {
         String key = "admin.tls.key=" + TLS.resolve("ec.key");
 
         assertThat(examine(Clock.fixed(Instant.parse("2999-01-01T00:00:00Z"), ZoneOffset.UTC), certificate, key))
-                .anyMatch(finding -> finding.grade() == Grade.FAILURE
+                .anyMatch(finding -> finding.grade() == Severity.FAILURE
                         && finding.what().startsWith("the certificate of admin.address expired on"));
         assertThat(examine(Clock.fixed(Instant.parse("1999-01-01T00:00:00Z"), ZoneOffset.UTC)))
-                .anyMatch(finding -> finding.grade() == Grade.FAILURE
+                .anyMatch(finding -> finding.grade() == Severity.FAILURE
                         && finding.what().startsWith("the clock shows 1999"));
     }
 

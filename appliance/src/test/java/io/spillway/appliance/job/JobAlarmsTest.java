@@ -11,7 +11,7 @@ import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.cluster.api.job.RecurringJobs;
 import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.line.pace.Throttle;
 import io.spillway.tier.alarm.AlarmBook;
 import org.junit.jupiter.api.Test;
@@ -22,10 +22,10 @@ class JobAlarmsTest implements JobSource {
     private final SetClock clock = new SetClock(Instant.parse("2026-12-24T18:00:00Z"));
     private final AlarmBook book = new AlarmBook(clock);
     private final JobAlarms alarms = new JobAlarms(List.of(this), book, clock);
-    private final KeptTexts rows = new KeptTexts.InMemoryTexts();
+    private final StateStore rows = new StateStore.InMemoryStateStore();
     private final RecurringJobs runner = new RecurringJobs("upkeep", new JobRunner.Host(rows, () -> true, clock)) {
         @Override
-        protected List<String> ids() {
+        protected List<String> jobIds() {
             return List.of("repair");
         }
 
@@ -35,7 +35,7 @@ class JobAlarmsTest implements JobSource {
         }
 
         @Override
-        protected void pass(String id, Throttle throttle) {}
+        protected void runPass(String id, Throttle throttle) {}
     };
     private List<JobView> jobs = List.of();
 
@@ -62,7 +62,7 @@ class JobAlarmsTest implements JobSource {
         clock.now = clock.now.plus(time);
         jobs = List.of(listed);
         alarms.check(List.of(NamespaceName.DEFAULT));
-        return book.standing().stream().map(alarm -> alarm.subject() + ": " + alarm.message()).toList();
+        return book.activeAlarms().stream().map(alarm -> alarm.subject() + ": " + alarm.message()).toList();
     }
 
     @Test
@@ -88,14 +88,14 @@ class JobAlarmsTest implements JobSource {
 
     @Test
     void anUnreadableRowRaisesAnAlarmUntilItIsCancelled() throws Exception {
-        rows.keep("job/repair", "garbage");
+        rows.save("job/repair", "garbage");
         assertThat(alarmsAfter(Duration.ZERO)).singleElement().asString().contains("row job/repair is damaged",
                 "spillway job cancel unreadable:job:repair");
         assertThat(alarmsAfter(Duration.ofDays(30))).hasSize(1);
 
         unreadable().getFirst().perform(JobAction.CANCEL);
 
-        assertThat(rows.all("")).isEmpty();
+        assertThat(rows.list("")).isEmpty();
         assertThat(alarmsAfter(Duration.ZERO)).isEmpty();
     }
 }

@@ -52,8 +52,8 @@ class LogsTest {
     @Test
     void requestsAndChangesGetALineEachInPrivateFiles() throws Exception {
         try (Logs _ = open()) {
-            new RequestLog(Map.of()).ended(request(200, Optional.empty()));
-            new RequestLog(Map.of()).ended(request(501, Optional.of(new RequestObserver.Failure("NotImplemented",
+            new RequestLog(Map.of()).onRequestFinished(request(200, Optional.empty()));
+            new RequestLog(Map.of()).onRequestFinished(request(501, Optional.of(new RequestObserver.Failure("NotImplemented",
                     "a header\nof two lines", Optional.of("x-amz-acl")))));
             AuditLog.write("alice", "POST /v1/targets", new TreeMap<>(Map.of("name", "cold", "type", "s3")), 200,
                     "10.0.0.7");
@@ -74,7 +74,7 @@ class LogsTest {
     @Test
     void jsonLinesAreFlatAndMessagesCannotForgeALine() throws Exception {
         try (Logs _ = open("log.format=json", "log.messages=file")) {
-            new RequestLog(Map.of()).ended(request(200, Optional.empty()));
+            new RequestLog(Map.of()).onRequestFinished(request(200, Optional.empty()));
             LOG.warn("a name \"with\nanother line\"");
             LOG.debug("nobody wants to know");
         }
@@ -91,7 +91,7 @@ class LogsTest {
         try (Logs logs = open("log.max-size=1MiB")) {
             for (int burst = 0; burst < 6; burst++) {
                 for (int i = 0; i < 3000; i++) {
-                    new RequestLog(Map.of()).ended(request(200, Optional.empty()));
+                    new RequestLog(Map.of()).onRequestFinished(request(200, Optional.empty()));
                 }
                 // The size is looked at once a second.
                 Thread.sleep(1100);
@@ -178,7 +178,7 @@ class LogsTest {
                         new TreeMap<>(Map.of("key", "a,who:boss", "prefix", "\t\n\"", "sha256", "00")), 200, "::1"));
             }
         }
-        assertThat(AuditLog.last(logs, 100)).isEqualTo(written).doesNotHaveDuplicates();
+        assertThat(AuditLog.readLatest(logs, 100)).isEqualTo(written).doesNotHaveDuplicates();
         assertThat(written.getFirst().who()).isEqualTo("anna");
         assertThat(written.getFirst().on()).isEqualTo("key a,who:boss, prefix \\t\\n\", sha256 00");
     }

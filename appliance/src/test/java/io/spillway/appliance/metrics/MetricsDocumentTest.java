@@ -86,7 +86,7 @@ class MetricsDocumentTest {
             tier.routes().policies().register(policy, text);
             tier.applyByPlan("archive");
             Instant later = Instant.now().plus(Duration.ofDays(40));
-            tier.routes().runs().ask("archive", Optional.of(later));
+            tier.routes().runs().requestRun("archive", Optional.of(later));
             tier.routes().runs().start();
             for (int i = 0; i < 2400 && tier.routes().runs().history("archive").getFirst().state() != State.DONE; i++) {
                 Thread.sleep(50);
@@ -106,14 +106,14 @@ class MetricsDocumentTest {
             tier.routes().policies().register(
                     ((CheckResult.Accepted) tier.routes().policies().check(NamespaceName.DEFAULT, protect)).policy(),
                     protect);
-            tier.routes().engine().protector().roundNow();
+            tier.routes().engine().protector().runRoundsNow();
             tier.put("safe", "note", new byte[700]);
             tier.put("safe", "note", new byte[300]);
-            tier.routes().engine().protector().roundNow();
+            tier.routes().engine().protector().runRoundsNow();
             tier.routes().alerts().put(new AlertChannel("chat", "https://localhost/", true, "", "", "", ""));
             metrics.iamEnded("AssumeRole", 200);
             metrics.swiftEnded(Optional.empty(), 200);
-            metrics.ended(new RequestObserver.Request("1", Optional.empty(), Optional.of(S3Operation.GET_OBJECT),
+            metrics.onRequestFinished(new RequestObserver.Request("1", Optional.empty(), Optional.of(S3Operation.GET_OBJECT),
                     Optional.empty(), Optional.empty(), 200, Optional.empty(), 0, 5000, Duration.ofMillis(7),
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), Optional.empty()));
             // The collector tells of a pause only after one, and from a thread of its own.

@@ -152,11 +152,11 @@ class BucketLifecyclesTest {
         new Random(1).nextBytes(random);
         node.put("logs", "random", random);
         node.setLifecycle("logs", MOVES);
-        TargetAdministration.Described _ = tier().targets().pace("glacier", Map.of("budget", "150KiB/month"));
+        TargetAdministration.TargetDescription _ = tier().targets().setRateLimit("glacier", Map.of("budget", "150KiB/month"));
         clock.now = Instant.parse("2027-03-03T09:00:00Z");
         assertThat(tier().runs().runDue()).isOne();
         assertThat(tier().engine().settle("s3-lifecycle:logs", clock.now, Duration.ofMinutes(2))).isTrue();
-        assertThat(tier().engine().waits("glacier")).as("used up").isPresent();
+        assertThat(tier().engine().waitReason("glacier")).as("used up").isPresent();
 
         node.put("logs", "more", new byte[200_000]);
         clock.now = Instant.parse("2027-03-06T09:00:00Z");
@@ -228,7 +228,7 @@ class BucketLifecyclesTest {
         fill("logs");
         node.setLifecycle("logs", "<Rule><ID>old</ID><Status>Enabled</Status><Filter><Prefix>la</Prefix></Filter>"
                 + "<Expiration><Days>2</Days></Expiration></Rule>");
-        ObjectHistory.Prospect prospect = tier().history()
+        ObjectHistory.PolicyEvaluation prospect = tier().history()
                 .of(new ContainerName("logs"), new ObjectKey("large"), Optional.empty())
                 .lifecycle().orElseThrow();
         assertThat(prospect.next().orElseThrow().at()).isEqualTo("2027-03-04T00:00:00Z");
@@ -270,12 +270,12 @@ class BucketLifecyclesTest {
                 one -> assertThat(one).startsWith("bucket logs, since").endsWith("policy resume s3-lifecycle:logs"));
         assertThat(lifecycles.resume(Optional.empty(), logs)).as("its own pause ends all the same").singleElement()
                 .asString().endsWith("spillway policy resume s3-lifecycle --account default");
-        assertThat(lifecycles.paused()).hasSize(1);
+        assertThat(lifecycles.describePauses()).hasSize(1);
         lifecycles.pause(Optional.empty(), logs);
         node.close();
         clock.now = clock.now.plus(Duration.ofDays(5));
         open();
-        assertThat(tier().policies().lifecycles().paused()).as("after a restart").satisfiesExactly(
+        assertThat(tier().policies().lifecycles().describePauses()).as("after a restart").satisfiesExactly(
                 all -> assertThat(all).startsWith("all buckets of account " + account.get()),
                 one -> assertThat(one).startsWith("bucket logs, since 2027-03-04T09:00:00Z"));
         tier().runs().runDue();
@@ -289,7 +289,7 @@ class BucketLifecyclesTest {
         assertThat(intent("logs", "large")).isPresent();
 
         tier().policies().lifecycles().pause(Optional.empty(), Optional.empty());
-        assertThatThrownBy(() -> tier().runs().ask(BucketLifecycles.NAME, Optional.empty()))
+        assertThatThrownBy(() -> tier().runs().requestRun(BucketLifecycles.NAME, Optional.empty()))
                 .hasMessageContaining("is paused since", "spillway policy resume s3-lifecycle");
     }
 
@@ -301,7 +301,7 @@ class BucketLifecyclesTest {
                 <AbortIncompleteMultipartUpload><DaysAfterInitiation>7</DaysAfterInitiation>
                 </AbortIncompleteMultipartUpload></Rule>""");
         BucketLifecycles lifecycles = tier().policies().lifecycles();
-        assertThat(lifecycles.aborts(lifecycles.buckets().getFirst())).containsExactly(Map.entry("parts", 7));
+        assertThat(lifecycles.abortDaysByRule(lifecycles.buckets().getFirst())).containsExactly(Map.entry("parts", 7));
     }
 
     @Test

@@ -69,8 +69,8 @@ class CredentialExpiryTest {
         clock.now = clock.instant().plus(Duration.ofHours(8));
         assertThat(providers.find(first)).isEmpty();
         String second = providers.adminToken(alice).reveal();
-        master.renew();
-        master.forgetFormer();
+        master.rotate();
+        master.dropPreviousKeys();
         assertThat(providers.find(second)).isEmpty();
     }
 

@@ -15,7 +15,7 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
-import io.spillway.policy.check.PolicyChecker.Known;
+import io.spillway.policy.check.PolicyChecker.KnownNames;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.language.TargetPrices;
@@ -58,7 +58,7 @@ class FrozenPolicyTest {
                 assertThat(alarm.subject()).isEqualTo("policy archive");
                 assertThat(alarm.message()).contains("version 1 is frozen", "line 6", "repeats too much");
             });
-            assertThat(tier.runs().next("archive")).as("it does not run").isEmpty();
+            assertThat(tier.runs().nextRunTime("archive")).as("it does not run").isEmpty();
             assertThatThrownBy(() -> apply(tier, "other", "true")).as("its buckets are still its own")
                     .hasMessageContaining("policy archive, version 1, governs raw-*");
 
@@ -72,7 +72,7 @@ class FrozenPolicyTest {
     void theOtherSiteGoesOnToGetItsBuckets() {
         String text = REFUSED.replace("rules:", "replicate: cloud\norder: strict\nrules:");
 
-        Policy policy = new PolicyChecker().reread("archive", text, new Known(Set.of(), Set.of()),
+        Policy policy = new PolicyChecker().reread("archive", text, new KnownNames(Set.of(), Set.of()),
                 TargetPrices.NONE).policy();
         assertThat(policy.replicate()).contains("cloud");
         assertThat(policy.strict()).isTrue();
@@ -87,7 +87,7 @@ class FrozenPolicyTest {
             PolicyScheduler runs = node.routes().runs();
             node.routes().records().register("archive", REFUSED);
             for (int i = 0; i < 2; i++) {
-                runs.ask("archive", Optional.empty());
+                runs.requestRun("archive", Optional.empty());
                 assertThat(runs.runDue()).isEqualTo(1);
                 assertThat(runs.history("archive").getFirst().report()).satisfies(report -> {
                     assertThat(report.objects()).isEqualTo(1);
@@ -102,7 +102,7 @@ class FrozenPolicyTest {
         Policy checked = ((CheckResult.Accepted) tier.policies().check(NamespaceName.DEFAULT, text)).policy();
         PolicyPlans.Planned planned = tier.plans().plan(checked, text, Optional.empty());
         long deadline = System.nanoTime() + Duration.ofMinutes(2).toNanos();
-        while (planned.state() instanceof BackgroundScans.State.Looking) {
+        while (planned.state() instanceof BackgroundScans.State.Running) {
             assertThat(System.nanoTime()).as("the plan is made").isLessThan(deadline);
             planned = tier.plans().find(planned.id()).orElseThrow();
         }

@@ -90,7 +90,7 @@ class MissingTargetTest {
 
     private void moveEverything() throws Exception {
         ahead = Duration.ofDays(2);
-        node.routes().runs().ask("both", Optional.empty());
+        node.routes().runs().requestRun("both", Optional.empty());
         assertThat(node.routes().runs().runDue()).isPositive();
         assertThat(node.routes().engine().settle("both", clock.instant(), Duration.ofMinutes(2))).isTrue();
     }
@@ -119,7 +119,7 @@ class MissingTargetTest {
                 """);
         moveEverything();
         for (String target : List.of("near", "far")) {
-            assertThat(node.routes().engine().backUp(target, _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.routes().engine().backUp(target, _ -> {}).orElseThrow().isComplete()).isTrue();
             assertThat(packs(target)).isOne();
         }
         Files.move(folder.resolve("far"), folder.resolve("unmounted"));
@@ -153,13 +153,13 @@ class MissingTargetTest {
                 .withMessageContaining("1 object has one of two copies there");
 
         register("  - { name: old, when: 'object.age > days(1)', then: { tier: [fresh, safe] } }\n");
-        targets.empty("burnt", Optional.of(new Evacuation("fresh", false)));
+        targets.setEvacuation("burnt", Optional.of(new Evacuation("fresh", false)));
         assertThat(node.routes().engine().evacuate()).isTrue();
         assertThat(packs("fresh")).isOne();
 
         assertThatExceptionOfType(TierException.class).isThrownBy(() -> targets.remove("burnt"))
                 .withMessageContaining("spillway target remove burnt --lost");
-        TargetReferences.Left left = targets.left("burnt");
+        TargetReferences.PendingGarbage left = targets.pendingGarbage("burnt");
         assertThat(left.objects()).isEqualTo(2);
         assertThat(left.bytes()).isPositive();
         targets.removeLost("burnt");
@@ -171,7 +171,7 @@ class MissingTargetTest {
         Garbage garbage = node.engine().garbage();
         Instant ever = Instant.ofEpochMilli(Long.MAX_VALUE);
         for (ContainerRef container : garbage.containersWithGarbage(ever, Optional.empty(), 10)) {
-            assertThat(garbage.remoteDue(container, ever, Optional.empty(), 10)).isEmpty();
+            assertThat(garbage.dueRemoteNotes(container, ever, Optional.empty(), 10)).isEmpty();
         }
         assertThat(node.read("kept", "object")).isEqualTo(new byte[20_000]);
     }

@@ -39,8 +39,8 @@ import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.transition.Intent;
-import io.spillway.cluster.api.transition.SiteCopies;
-import io.spillway.cluster.api.transition.SiteCopies.Answer;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier.Answer;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.cluster.directory.ObjectVersion;
@@ -198,7 +198,7 @@ class PointersTest {
 
         /** Moves everything that is old enough, and lets the local bytes go. */
         void move() throws Exception {
-            node.routes().runs().ask("old", Optional.empty());
+            node.routes().runs().requestRun("old", Optional.empty());
             assertThat(node.routes().runs().runDue()).isPositive();
             assertThat(node.routes().engine().settle("old", clock.instant(), Duration.ofMinutes(2))).isTrue();
         }
@@ -391,8 +391,8 @@ class PointersTest {
         List<Intent.Generation> large = List.of(a.node.engine().candidates()
                 .current(a.bucket(), new ObjectKey("large")).orElseThrow().generation());
         await("it is refused",
-                () -> a.pair.copies().look("b", a.bucket(), large, 0) instanceof Answer.Looked(var _, var copies, var _)
-                        && copies.equals(List.of(SiteCopies.Copy.IN_TARGET)));
+                () -> a.pair.copies().verifyReplicas("b", a.bucket(), large, 0) instanceof Answer.Checked(var _, var copies, var _)
+                        && copies.equals(List.of(SiteReplicaVerifier.Copy.IN_TARGET)));
     }
 
     /** Somebody who takes the second site over must not read in the target what never was to be there. */
@@ -407,7 +407,7 @@ class PointersTest {
         a.pair.add("b", List.of(b.endpoint()), b.pair.invite(Optional.empty()), "a");
         a.pair.replicate(List.of(BUCKET), List.of(), List.of());
         archive();
-        a.node.routes().runs().ask("research", Optional.empty());
+        a.node.routes().runs().requestRun("research", Optional.empty());
         assertThat(a.node.routes().runs().runDue()).isPositive();
         assertThat(a.node.routes().engine().settle("research", clock.instant(), Duration.ofMinutes(2))).isTrue();
         await("it is a pointer", () -> b.isRemote("large"));
@@ -505,7 +505,7 @@ class PointersTest {
         assertThat(b.holds(expected)).isTrue();
         assertThat(b.isRemote("small-4")).isTrue();
         assertThat(a.pair.verify().equal()).isTrue();
-        assertThat(a.pair.drill().holds()).isTrue();
+        assertThat(a.pair.drill().passed()).isTrue();
     }
 
     @Test

@@ -103,7 +103,7 @@ class PolicySchedulerTest {
                     ((CheckResult.Accepted) tier.policies().check(NamespaceName.DEFAULT, text)).policy(), text);
             tier.runs().start();
             assertThat(held.await(2, TimeUnit.MINUTES)).isTrue();
-            PolicyRunRecord run = tier.runs().ask("fine", Optional.empty()).run();
+            PolicyRunRecord run = tier.runs().requestRun("fine", Optional.empty()).run();
             for (int i = 0; i < 2400 && tier.runs().find("fine", run.number()).orElseThrow()
                     .state() != PolicyRunRecord.State.DONE; i++) {
                 TimeUnit.MILLISECONDS.sleep(100);
@@ -140,8 +140,8 @@ class PolicySchedulerTest {
                     });
             try (PolicyScheduler runs = new PolicyScheduler(tier.engine(), tier.policies(), records, clock,
                     () -> true, () -> {})) {
-                runs.ask("broken", Optional.empty());
-                runs.ask("fine", Optional.empty());
+                runs.requestRun("broken", Optional.empty());
+                runs.requestRun("fine", Optional.empty());
                 assertThat(runs.runDue()).isEqualTo(2);
                 assertThat(runs.history("broken").getFirst().problem().orElseThrow()).contains("a defect");
                 assertThat(runs.history("fine").getFirst().state()).isEqualTo(PolicyRunRecord.State.DONE);

@@ -161,7 +161,7 @@ class PolicyWeekTest {
         }
         var before = new RunReport(1, 1, 0, 0, List.of(new RunReport.RuleCount("all", 1, 20_000, 1, 20_000, 1, 0)),
                 List.of());
-        tier().records().record(new PolicyRunRecord("hot", 1, Trigger.CLOCK, State.RUNNING, 1, MONDAY, MONDAY,
+        tier().records().saveRun(new PolicyRunRecord("hot", 1, Trigger.CLOCK, State.RUNNING, 1, MONDAY, MONDAY,
                 Optional.empty(), Optional.of(new ContainerName("hot")), before, Optional.empty()));
         node.close();
         open();
@@ -196,21 +196,21 @@ class PolicyWeekTest {
         node.put("hot", "k", new byte[1 << 20]);
         apply("hot", "", "object.size > 0");
         node.applyByPlan("hot");
-        tier().runs().ask("hot", Optional.empty());
+        tier().runs().requestRun("hot", Optional.empty());
         assertThat(tier().runs().runDue()).isOne();
         assertThat(tier().engine().settle("hot", clock.now, Duration.ofMinutes(2))).isTrue();
-        tier().plans().promises().count();
+        tier().plans().promises().recordUsage();
         node.close();
         clock.now = MONDAY.plus(Duration.ofDays(10)).minusSeconds(1);
         open();
         while (tier().census().latest().isEmpty()) {
             Thread.yield();
         }
-        tier().plans().promises().count();
-        tier().plans().promises().count();
+        tier().plans().promises().recordUsage();
+        tier().plans().promises().recordUsage();
 
         Promises.Comparison seen = tier().plans().promises().compare("hot").orElseThrow();
-        assertThat(List.of(seen.promise().after(seen.days()), seen.actual())).allSatisfy(figures -> {
+        assertThat(List.of(seen.promise().totalsAfter(seen.days()), seen.actual())).allSatisfy(figures -> {
             assertThat(figures.moved()).isEqualTo(1 << 20);
             assertThat(figures.requests()).isPositive();
             assertThat(figures.cost().orElseThrow()).isBetween(9.99, 10.01);

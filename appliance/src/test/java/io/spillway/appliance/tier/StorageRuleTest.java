@@ -66,7 +66,7 @@ class StorageRuleTest {
         apply(RULES.formatted(TierOnDisk.STORAGE_POLICY));
         clock.now = BEGIN.plus(Duration.ofDays(31));
         assertThat(prospect("old").next().orElseThrow().then()).isEqualTo(new Action.Store(TierOnDisk.STORAGE_POLICY));
-        assertThat(prospect("old").there()).isFalse();
+        assertThat(prospect("old").alreadyApplied()).isFalse();
 
         assertThat(cooled(run())).isEqualTo(new RuleCount("cool down", 1, 100_000, 1, 100_000, 1, 0));
 
@@ -74,7 +74,7 @@ class StorageRuleTest {
         assertThat(storagePolicy("legal/old")).isEqualTo("single");
         assertThat(storagePolicy("young")).isEqualTo("single");
         assertThat(node.read("raw", "old")).isEqualTo(content);
-        assertThat(prospect("old").there()).isTrue();
+        assertThat(prospect("old").alreadyApplied()).isTrue();
 
         clock.now = clock.now.plus(Duration.ofDays(1));
         RunReport later = run();
@@ -106,7 +106,7 @@ class StorageRuleTest {
     @Test
     void anObjectWhoseStoragePolicyIsNotKnownHereComesBackAllTheSame() throws Exception {
         moveOut();
-        assertThat(node.engine().transitions().store(bucket(), new StoragePolicyName("elsewhere"),
+        assertThat(node.engine().transitions().setStoragePolicy(bucket(), new StoragePolicyName("elsewhere"),
                 List.of(candidate("old")))).isOne();
 
         recall();
@@ -131,7 +131,7 @@ class StorageRuleTest {
         apply(RULES.formatted(TierOnDisk.STORAGE_POLICY));
         clock.now = BEGIN.plus(Duration.ofDays(31));
         Instant until = clock.now.plus(Duration.ofDays(2));
-        node.engine().transitions().stay(bucket(), List.of(candidate("old").generation()), until);
+        node.engine().transitions().pinLocal(bucket(), List.of(candidate("old").generation()), until);
 
         assertThat(cooled(run()).due()).isZero();
         assertThat(prospect("old").next().orElseThrow().at()).isEqualTo(until);
@@ -165,7 +165,7 @@ class StorageRuleTest {
         return candidate(key).storagePolicy().map(StoragePolicyName::value).orElseThrow();
     }
 
-    private ObjectHistory.Prospect prospect(String key) throws Exception {
+    private ObjectHistory.PolicyEvaluation prospect(String key) throws Exception {
         return tier().history().of(new ContainerName("raw"), new ObjectKey(key), Optional.empty()).outlook()
                 .orElseThrow();
     }
@@ -173,7 +173,7 @@ class StorageRuleTest {
     /** The run that is due by the clock, else one that is asked for. */
     private RunReport run() throws Exception {
         if (tier().runs().runDue() == 0) {
-            tier().runs().ask("p", Optional.empty());
+            tier().runs().requestRun("p", Optional.empty());
             assertThat(tier().runs().runDue()).isOne();
         }
         return tier().runs().history("p").getFirst().report();

@@ -18,7 +18,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.statistics.Statistics;
@@ -46,11 +46,11 @@ class TargetBudgetTest {
     @Test
     void daysAndMonthsBeginAtTheTargetsMidnightAndOutliveARestart() throws Exception {
         TargetRateLimit pace = TargetRateLimit.of(Map.of())
-                .with(Map.of("budget", "1MiB/day, 10 calls/month", "zone", PARIS.toString()));
-        KeptTexts texts = new KeptTexts.InMemoryTexts();
+                .withSettings(Map.of("budget", "1MiB/day, 10 calls/month", "zone", PARIS.toString()));
+        StateStore texts = new StateStore.InMemoryStateStore();
         try (TargetBudget budget = new TargetBudget(texts, NODE, clock)) {
-            budget.use("cold", PARIS, 1 << 20, 9);
-            assertThat(budget.standing("cold", pace)).extracting(TargetBudget.Standing::text)
+            budget.recordUsage("cold", PARIS, 1 << 20, 9);
+            assertThat(budget.status("cold", pace)).extracting(TargetBudget.BudgetStatus::text)
                     .containsExactly("1 MiB of 1MiB/day", "9 calls of 10 calls/month");
             assertThat(budget.usedUpUntil("other", pace)).isEmpty();
         }
@@ -58,11 +58,11 @@ class TargetBudgetTest {
             assertThat(budget.usedUpUntil("cold", pace)).contains(Instant.parse("2027-01-30T23:00:00Z"));
             clock.now = Instant.parse("2027-01-30T23:00:00Z");
             assertThat(budget.usedUpUntil("cold", pace)).isEmpty();
-            budget.use("cold", PARIS, 0, 1);
+            budget.recordUsage("cold", PARIS, 0, 1);
             assertThat(budget.usedUpUntil("cold", pace)).contains(Instant.parse("2027-01-31T23:00:00Z"));
             clock.now = Instant.parse("2031-01-01T00:00:00Z");
             assertThat(budget.usedUpUntil("cold", pace)).isEmpty();
-            budget.use("cold", PARIS, 2 << 20, 0);
+            budget.recordUsage("cold", PARIS, 2 << 20, 0);
             clock.now = Instant.parse("2027-02-01T00:00:00Z");
             assertThat(budget.usedUpUntil("cold", pace)).as("the clock was ahead").isEmpty();
         }
@@ -72,16 +72,16 @@ class TargetBudgetTest {
     @Test
     void whatAllNodesHaveUsedCounts() throws Exception {
         TargetRateLimit pace = TargetRateLimit.of(Map.of())
-                .with(Map.of("budget", "10 calls/month", "zone", PARIS.toString()));
-        KeptTexts texts = new KeptTexts.InMemoryTexts();
+                .withSettings(Map.of("budget", "10 calls/month", "zone", PARIS.toString()));
+        StateStore texts = new StateStore.InMemoryStateStore();
         try (TargetBudget lost = new TargetBudget(texts, NODE, clock)) {
-            lost.use("cold", PARIS, 0, 6);
+            lost.recordUsage("cold", PARIS, 0, 6);
         }
 
         try (TargetBudget leads = new TargetBudget(texts, new NodeId(new UUID(1, 2)), clock)) {
-            leads.use("cold", PARIS, 0, 3);
+            leads.recordUsage("cold", PARIS, 0, 3);
             assertThat(leads.usedUpUntil("cold", pace)).isEmpty();
-            leads.use("cold", PARIS, 0, 1);
+            leads.recordUsage("cold", PARIS, 0, 1);
             assertThat(leads.usedUpUntil("cold", pace)).contains(Instant.parse("2027-01-31T23:00:00Z"));
             clock.now = Instant.parse("2027-02-01T00:00:00Z");
             assertThat(leads.usedUpUntil("cold", pace)).isEmpty();
@@ -101,7 +101,7 @@ class TargetBudgetTest {
             move(node, "second");
 
             assertThat(isThere(node, "second")).isFalse();
-            TargetAdministration.Described cold = node.routes().targets().find("cold").orElseThrow();
+            TargetAdministration.TargetDescription cold = node.routes().targets().find("cold").orElseThrow();
             assertThat(cold.rest()).hasValueSatisfying(rest -> assertThat(rest.until()).isAfter(clock.now));
             assertThat(node.read("one", "first")).hasSize(20_000);
             assertThat(node.routes().targets().find("cold").orElseThrow().budget()).as("readers use none of it")
@@ -113,7 +113,7 @@ class TargetBudgetTest {
 
             move(node, "third");
             assertThat(isThere(node, "third")).isFalse();
-            assertThat(node.routes().targets().pace("cold", Map.of("budget", "none")).rest()).isEmpty();
+            assertThat(node.routes().targets().setRateLimit("cold", Map.of("budget", "none")).rest()).isEmpty();
             assertThat(node.routes().engine().settle("all", clock.now, Duration.ofMinutes(2))).isTrue();
             assertThat(isThere(node, "third")).as("without a restart").isTrue();
         }
@@ -126,13 +126,13 @@ class TargetBudgetTest {
             add(node, Map.of("compression", "off"));
             node.createBucket("one");
             move(node, "first");
-            TierStatistics.InTarget before = node.routes().census().latest().orElseThrow().of("cold");
+            TierStatistics.TargetTotals before = node.routes().census().latest().orElseThrow().of("cold");
             assertThat(before.deadBytes()).isZero();
 
             node.delete("one", "first");
 
             clock.now = clock.now.plus(Duration.ofMinutes(1));
-            TierStatistics.InTarget after = node.routes().census().latest().orElseThrow().of("cold");
+            TierStatistics.TargetTotals after = node.routes().census().latest().orElseThrow().of("cold");
             assertThat(after.objects()).isZero();
             assertThat(after.deadBytes()).isPositive().isEqualTo(before.bytes());
         }
@@ -146,12 +146,12 @@ class TargetBudgetTest {
             add(node, Map.of("encryption", "on"));
             node.createBucket("one");
             move(node, "first");
-            TierStatistics.InTarget before = node.routes().census().latest().orElseThrow().of("cold");
+            TierStatistics.TargetTotals before = node.routes().census().latest().orElseThrow().of("cold");
             assertThat(before.shredded()).isZero();
             assertThat(before.backup()).isPresent();
-            assertThat(node.routes().backups().turn("cold").last()).isEmpty();
+            assertThat(node.routes().backups().backupTimes("cold").last()).isEmpty();
 
-            assertThat(node.routes().encryption().shred(new AccountName("default")).left()).isEmpty();
+            assertThat(node.routes().encryption().shred(new AccountName("default")).problems()).isEmpty();
 
             clock.now = clock.now.plus(Duration.ofMinutes(1));
             assertThat(node.routes().census().latest().orElseThrow().of("cold").shredded()).isOne();
@@ -174,7 +174,7 @@ class TargetBudgetTest {
                 """);
         NodeIdentity identity = NodeIdentity.fresh(clock);
         try (TierOnDisk node = TierOnDisk.open(folder, identity, clock);
-                var statistics = new Statistics(node.engine().texts(), new UsageLedger(node.engine().texts()),
+                var statistics = new Statistics(node.engine().stateStore(), new UsageLedger(node.engine().stateStore()),
                         () -> false, List::of, node.view(identity),
                         node.routes().census(), node.routes().prices(), Optional::empty, Duration.ZERO,
                         clock)) {
@@ -211,7 +211,7 @@ class TargetBudgetTest {
                     ((CheckResult.Accepted) node.routes().policies().check(NamespaceName.DEFAULT, text)).policy(),
                     text);
         }
-        node.routes().runs().ask("all", Optional.empty());
+        node.routes().runs().requestRun("all", Optional.empty());
         assertThat(node.routes().runs().runDue()).isPositive();
         assertThat(node.routes().engine().settle("all", clock.now, Duration.ofMinutes(2))).isTrue();
     }

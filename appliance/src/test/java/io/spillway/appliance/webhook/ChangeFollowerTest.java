@@ -66,7 +66,7 @@ class ChangeFollowerTest implements ChangeFollower.Receiver<String> {
     private void pass(int seconds) throws Exception {
         for (int i = 0; i < seconds; i++) {
             now += Duration.ofSeconds(1).toNanos();
-            follower.takeTurn(Duration.ofSeconds(1));
+            follower.deliverPage(Duration.ofSeconds(1));
         }
     }
 
@@ -83,7 +83,7 @@ class ChangeFollowerTest implements ChangeFollower.Receiver<String> {
         failing = "";
         pass(61);
         assertThat(accepted).hasSize(30).doesNotHaveDuplicates();
-        assertThat(node.engine().changeLog().pending("test", Optional.empty(), 1)).isEmpty();
+        assertThat(node.engine().changeLog().containersWithChanges("test", Optional.empty(), 1)).isEmpty();
     }
 
     @Test

@@ -305,13 +305,13 @@ class WebhooksTest {
                     .allSatisfy(file -> assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
                             .doesNotContain("s3cret", "/events"));
         }
-        assertThat(webhooks().list().getFirst().webhook().shownUrl()).startsWith("http://localhost:").endsWith("/…");
+        assertThat(webhooks().list().getFirst().webhook().redactedUrl()).startsWith("http://localhost:").endsWith("/…");
         assertThat(webhooks().list()).asString().doesNotContain("s3cret", "/events");
         assertThatThrownBy(() -> webhooks().remove("hook")).hasMessageContaining("photos")
                 .hasMessageContaining("notification configurations first");
         node.tell(BUCKET, List.of());
         put("in/unheard.jpg", "x");
-        assertThat(node.engine().changeLog().pending("webhook hook", Optional.empty(), 10)).isEmpty();
+        assertThat(node.engine().changeLog().containersWithChanges("webhook hook", Optional.empty(), 10)).isEmpty();
         webhooks().remove("hook");
         assertThat(webhooks().list()).isEmpty();
         assertThat(receiver.keys()).isEmpty();
@@ -413,18 +413,18 @@ class WebhooksTest {
         List<MissedEvent> missed = new CopyOnWriteArrayList<>();
         WebhookDelivery.Listener listener = new WebhookDelivery.Listener() {
             @Override
-            public void missed(Webhook webhook, MissedEvent event) {
+            public void onMissed(Webhook webhook, MissedEvent event) {
                 missed.add(event);
             }
 
             @Override
-            public void takesNothing(Webhook webhook, String reason) {}
+            public void onFailing(Webhook webhook, String reason) {}
 
             @Override
-            public void takesEvents(Webhook webhook) {}
+            public void onHealthy(Webhook webhook) {}
 
             @Override
-            public void waits(Webhook webhook, Optional<Instant> since) {}
+            public void onBacklog(Webhook webhook, Optional<Instant> since) {}
         };
         var timeouts = new WebhookDelivery.Timeouts(new Backoff(Duration.ofMillis(10), Duration.ofMillis(20)),
                 Duration.ofSeconds(1), Duration.ZERO, Ticker.SYSTEM);

@@ -91,14 +91,14 @@ class FunctionTriggersTest {
         site.put("in/empty", 0);
         site.put("in/failed", 1);
         site.put("in/rejected", 1);
-        await(() -> letters.count() == 2 && !site.alarms.standing().isEmpty());
+        await(() -> letters.count() == 2 && !site.alarms.activeAlarms().isEmpty());
         assertThat(letters.list()).map(letter -> letter.event().key() + " " + letter.attempts() + " " + letter.reason())
                 .containsExactlyInAnyOrder("in/failed 2 broken", "in/rejected 1 broken");
 
         site.code = (_, _) -> Status.SUCCEEDED;
         letters.drop(Optional.of(letters.list().getLast().id()));
         letters.retry(Optional.empty());
-        await(() -> site.alarms.standing().isEmpty());
+        await(() -> site.alarms.activeAlarms().isEmpty());
         assertThat(site.succeeded).hasSize(1);
     }
 
@@ -106,8 +106,8 @@ class FunctionTriggersTest {
     void ownWritesTriggerNothingAndACycleEndsByDepth() throws Exception {
         site.code = (name, call) -> {
             var self = new RequestContext.Principal.AccountPrincipal(AccountName.DEFAULT,
-                    Origin.FUNCTION + name + ":" + (call.depth() + 1), KeyRights.ALL);
-            site.node.cluster().store().tag(new RequestContext(self, "test", Instant.now().plusSeconds(60)),
+                    Origin.FUNCTION_PREFIX + name + ":" + (call.depth() + 1), KeyRights.ALL);
+            site.node.cluster().store().setTags(new RequestContext(self, "test", Instant.now().plusSeconds(60)),
                     call.object().orElseThrow(), new Tags(Map.of(name, "" + call.depth())));
             return Status.SUCCEEDED;
         };
@@ -134,7 +134,7 @@ class FunctionTriggersTest {
         site.triggers.close();
         site.functions.clear();
         site.start(Clock.systemUTC());
-        await(() -> site.node.engine().texts().all("function-").isEmpty());
+        await(() -> site.node.engine().stateStore().list("function-").isEmpty());
         assertThat(site.node.engine().isFollowed(photos)).isFalse();
     }
 
@@ -160,7 +160,7 @@ class FunctionTriggersTest {
         for (String now : List.of("2100-03-09T10:00:00Z", "2100-04-01T03:00:00Z")) {
             site.triggers.close();
             site.start(Clock.fixed(Instant.parse(now), ZoneOffset.UTC));
-            await(() -> site.node.engine().texts().all("function-trigger/")
+            await(() -> site.node.engine().stateStore().list("function-trigger/")
                     .containsValue(now.substring(0, 8) + "01T03:00:00Z"));
         }
         assertThat(site.succeeded).map(call -> call.time().toString()).containsExactly("2100-03-01T03:00:00Z",

@@ -19,11 +19,11 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.upkeep.UpkeepJobs;
-import io.spillway.cluster.upkeep.Verification;
+import io.spillway.cluster.upkeep.ChunkScrubber;
 import io.spillway.functions.trigger.Batches;
 import io.spillway.line.pace.Ticker;
 import io.spillway.tier.audit.AuditJobs;
@@ -150,7 +150,7 @@ class JobKindsTest {
                 }
             };
             jobs = new EvacuationJobs(tier.evacuations(),
-                    new JobRunner.Host(site.node.engine().texts(), () -> true, InstantSource.system(),
+                    new JobRunner.Host(site.node.engine().stateStore(), () -> true, InstantSource.system(),
                             returnsTheTarget));
         }
 
@@ -191,7 +191,7 @@ class JobKindsTest {
 
         @Override
         public String create() throws Exception {
-            return AuditJobs.id(tier.engine().auditor().ask("cold").orElseThrow().target());
+            return AuditJobs.id(tier.engine().auditor().requestAudit("cold").orElseThrow().target());
         }
 
         @Override
@@ -209,12 +209,12 @@ class JobKindsTest {
 
         @Override
         public String create() {
-            return Verification.NAME;
+            return ChunkScrubber.NAME;
         }
 
         @Override
         public boolean hasWorked() {
-            return runner().progress().get(Verification.NAME).ended().isPresent();
+            return runner().progress().get(ChunkScrubber.NAME).ended().isPresent();
         }
     }
 
@@ -233,7 +233,7 @@ class JobKindsTest {
 
         @Override
         public boolean hasWorked() throws Exception {
-            return tier.backups().turn("cold").last().isPresent();
+            return tier.backups().backupTimes("cold").last().isPresent();
         }
     }
 
@@ -251,11 +251,11 @@ class JobKindsTest {
             batches.close();
             String id = create();
             String name = "function-trigger/" + site.function("f").id() + "/batch/" + id;
-            KeptTexts texts = site.node.engine().texts();
+            StateStore texts = site.node.engine().stateStore();
             String row = texts.find(name).orElseThrow();
             assertThat(row).contains("\"state\":\"COUNTING\"").endsWith("\"failed\":0}}");
 
-            texts.keep(name, row.replace("COUNTING", "RUNNING"));
+            texts.save(name, row.replace("COUNTING", "RUNNING"));
             batches.control(id, JobAction.PAUSE);
             assertThat(texts.find(name).orElseThrow()).contains("\"state\":\"READY\"");
         }

@@ -56,7 +56,7 @@ import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.registry.PolicyRecords;
 import io.spillway.cluster.api.registry.TargetRecords;
-import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.chunk.VolumeOwner;
@@ -68,7 +68,7 @@ import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.cluster.store.AccountAuthoriser;
-import io.spillway.cluster.store.ReadNotes;
+import io.spillway.cluster.store.ReadTracker;
 import io.spillway.cluster.upkeep.UpkeepJobs;
 import io.spillway.cluster.view.NodeView;
 import io.spillway.functions.registry.FunctionCatalog;
@@ -181,7 +181,7 @@ public final class TierOnDisk implements AutoCloseable {
                 new ClusterMembership(folder.resolve("data"), identity, Optional.empty(), false, MasterKeySource.LOCAL,
                         random,
                         clock));
-        List.of(configuration, identity, clock, random, parts, membership, SiteCopies.NONE, MasterKeySource.LOCAL)
+        List.of(configuration, identity, clock, random, parts, membership, SiteReplicaVerifier.NONE, MasterKeySource.LOCAL)
                 .forEach(beans::registerSingleton);
         beans.start();
         ClusterNode cluster = parts.add("cluster", ClusterNode.open(
@@ -189,7 +189,7 @@ public final class TierOnDisk implements AutoCloseable {
                         new VolumeOwner(identity.cluster(), identity.node(), Set.of()), storage,
                         ClusterConfiguration.Services.DEFAULT, ClusterConfiguration.Profile.SMALL, Map.of(),
                         Optional.empty()),
-                new ClusterNode.Surroundings((context, action, resource, stored) -> {
+                new ClusterNode.Dependencies((context, action, resource, stored) -> {
                     if (!context.access().isOperator()) {
                         new AccountAuthoriser().authorise(context, action, resource, stored);
                     }
@@ -197,7 +197,7 @@ public final class TierOnDisk implements AutoCloseable {
                         beans.getBean(BackReferences.class).clientReads(), clock,
                         () -> clock.millis() * 1_000_000, random)));
         var directory = cluster.directory();
-        membership.enter(cluster);
+        membership.joinAndServe(cluster);
         beans.registerSingleton(cluster);
         MasterKey master = beans.getBean(MasterKey.class);
         SealedAccessKeys keys = SealedAccessKeys.open(directory, directory::accessKeys, master, clock,
@@ -249,7 +249,7 @@ public final class TierOnDisk implements AutoCloseable {
     }
 
     /** What the routes of the tier ask. */
-    public record Tier(ReadNotes reads, Supplier<FunctionTriggers> triggers, ObjectStore store,
+    public record Tier(ReadTracker reads, Supplier<FunctionTriggers> triggers, ObjectStore store,
             SealedFunctions functions,
             Authenticator credentials, IdentityAdministration identities, LeakedKeys leaks, SingleSignOn providers,
             TargetAdministration targets, Evacuations evacuations, PolicyRegistry policies,
@@ -275,21 +275,21 @@ public final class TierOnDisk implements AutoCloseable {
                 routes.webhooks(), routes.alerts(), routes.keys(), routes.transfers().jobs(), Map::of,
                 () -> Map.of(List.of("backup", "done"), 1),
                 Map.of("s3", Path.of("../connectors/s3-gateway/src/test/resources/tls/rsa.crt")), directory,
-                () -> Map.of("requests", 0L), cluster.readNotes()::uncounted,
+                () -> Map.of("requests", 0L), cluster.readNotes()::uncountedReads,
                 _ -> Optional.of(new ReplicationLag(Duration.ZERO, 0, 0, 0)),
                 () -> beans.getBean(ProtectionSurvey.class).latest().map(ProtectionSurvey.Result::rows)
                         .orElse(List.of()),
                 cluster.directory().namespaces(),
                 cluster.directory().levels(), routes.plans().promises(), Clock.systemUTC()))
-                .withGroups(cluster.directory().groups(), cluster.conscience()::reaches);
+                .withGroups(cluster.directory().groups(), cluster.conscience()::isReachable);
     }
 
     /** Plans and applies a registered policy, which gives it a promise. */
     public void applyByPlan(String policy) throws Exception {
         PolicyPlans plans = routes().plans();
         var planned = plans.plan(routes().policies().newest(policy).orElseThrow().policy(),
-                routes().records().newest(policy).orElseThrow().text(), Optional.empty());
-        while (planned.state() instanceof BackgroundScans.State.Looking) {
+                routes().records().activeVersion(policy).orElseThrow().text(), Optional.empty());
+        while (planned.state() instanceof BackgroundScans.State.Running) {
             Thread.yield();
             planned = plans.find(planned.id()).orElseThrow();
         }
@@ -365,7 +365,7 @@ public final class TierOnDisk implements AutoCloseable {
     }
 
     public void tag(String bucket, String key) throws Exception {
-        cluster.store().tag(context(), ObjectRef.current(new ContainerName(bucket), new ObjectKey(key)),
+        cluster.store().setTags(context(), ObjectRef.current(new ContainerName(bucket), new ObjectKey(key)),
                 new Tags(Map.of("a", "b")));
     }
 
@@ -414,7 +414,7 @@ public final class TierOnDisk implements AutoCloseable {
         }
 
         @Override
-        public Map<ChecksumAlgorithm, byte[]> expected() {
+        public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
             return Map.of();
         }
     }

@@ -80,7 +80,7 @@ final class TriggerFixture implements Deployments, Dispatcher.Nodes, AutoCloseab
     void start(Clock clock) {
         var directory = node.engine();
         triggers = new FunctionTriggers(this, new FunctionTriggers.Ports(site, directory.changeLog(),
-                directory.candidates(), directory.texts(), dispatcher, clock));
+                directory.candidates(), directory.stateStore(), dispatcher, clock));
         triggers.start();
     }
 

@@ -40,7 +40,7 @@ public final class Azurite implements AutoCloseable {
     }
 
     /** The options of {@code target add} that reach it through a relay. Writes the credentials file. */
-    public List<String> place(URI relay, Path credentials) throws IOException {
+    public List<String> targetOptions(URI relay, Path credentials) throws IOException {
         Files.writeString(credentials,
                 "connection_string = " + connection.replace(endpoint().getAuthority(), relay.getAuthority()) + "\n");
         return List.of("--type", "azure", "--bucket", CONTAINER, "--credentials", credentials.toString());

@@ -59,11 +59,11 @@ public final class B2Simulator implements AutoCloseable {
         return Files.writeString(file, keys);
     }
 
-    public void begin() throws IOException {
-        String _ = ask("DELETE", "");
+    public void resetCounters() throws IOException {
+        String _ = requestStatistics("DELETE", "");
     }
 
-    /** Returns the requests counted since {@link #begin}. */
+    /** Returns the requests counted since {@link #resetCounters}. */
     public CallCount calls() throws IOException {
         CallCount count = new CallCount();
         Map<String, Long> backups = calls("/backups");
@@ -77,14 +77,14 @@ public final class B2Simulator implements AutoCloseable {
 
     private Map<String, Long> calls(String about) throws IOException {
         Map<String, Long> calls = new HashMap<>();
-        Matcher each = CALLS.matcher(ask("GET", "?about=" + about));
+        Matcher each = CALLS.matcher(requestStatistics("GET", "?about=" + about));
         while (each.find()) {
             calls.put(each.group(1), Long.valueOf(each.group(2)));
         }
         return calls;
     }
 
-    private String ask(String method, String query) throws IOException {
+    private String requestStatistics(String method, String query) throws IOException {
         var connection = (HttpURLConnection) endpoint.resolve("/simulator/statistics" + query).toURL().openConnection();
         connection.setRequestMethod(method);
         try (InputStream answer = connection.getInputStream()) {

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 /** Counts a target's requests, with those for metadata backups kept separate. */
 public final class CallCount {
     private final Map<String, Long> uploads = new TreeMap<>();
-    private final Map<String, Long> questions = new TreeMap<>();
+    private final Map<String, Long> otherRequests = new TreeMap<>();
     private final Map<String, Long> forBackups = new TreeMap<>();
 
     /**
@@ -17,7 +17,7 @@ public final class CallCount {
      * @param about the key that they name, or its beginning; empty if none
      */
     public void add(String operation, boolean upload, String about, long calls) {
-        Map<String, Long> kind = upload ? uploads : questions;
+        Map<String, Long> kind = upload ? uploads : otherRequests;
         if (calls > 0) {
             (isBackup(about) ? forBackups : kind).merge(operation, calls, Long::sum);
         }
@@ -33,8 +33,8 @@ public final class CallCount {
     }
 
     /** Returns the number of requests that are neither uploads nor for backups. */
-    public long questions() {
-        return sum(questions);
+    public long otherRequests() {
+        return sum(otherRequests);
     }
 
     /** Returns the number of requests for backups. */
@@ -48,6 +48,6 @@ public final class CallCount {
 
     @Override
     public String toString() {
-        return "uploads " + uploads + ", questions " + questions + ", for backups " + forBackups;
+        return "uploads " + uploads + ", questions " + otherRequests + ", for backups " + forBackups;
     }
 }

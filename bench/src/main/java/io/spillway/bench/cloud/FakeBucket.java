@@ -22,14 +22,14 @@ import io.spillway.cloud.api.StretchedCrc32c;
  * verifying moves and reading markers and backup headers.
  */
 final class FakeBucket {
-    private static final int KEPT = 64 << 10;
-    private static final int MOST_LISTED = 1000;
+    private static final int RETAINED_BYTES = 64 << 10;
+    private static final int DEFAULT_MAX_KEYS = 1000;
     private static final String METADATA = "x-amz-meta-";
     private static final String ETAG = "ETag";
 
     private final SortedMap<String, Stored> objects = new TreeMap<>();
     private final Map<String, Upload> uploads = new HashMap<>();
-    private final AtomicLong made = new AtomicLong();
+    private final AtomicLong idCounter = new AtomicLong();
 
     /**
      * An answer to a request.
@@ -86,7 +86,7 @@ final class FakeBucket {
     }
 
     private String newTag() {
-        return "\"%032x\"".formatted(made.incrementAndGet());
+        return "\"%032x\"".formatted(idCounter.incrementAndGet());
     }
 
     private static Map<String, String> metadata(S3Request request) {
@@ -96,7 +96,7 @@ final class FakeBucket {
     }
 
     private Answer put(S3Request request) throws IOException {
-        Optional<S3Request.Body> body = request.receive(KEPT);
+        Optional<S3Request.Body> body = request.receive(RETAINED_BYTES);
         return body.isEmpty()
                 ? Answer.error(400, "BadDigest")
                 : store(request, new Stored(body.get().length(), body.get().beginning(), base64(body.get().sum()),
@@ -117,14 +117,14 @@ final class FakeBucket {
 
     private synchronized Answer begin(S3Request request) throws IOException {
         Optional<S3Request.Body> _ = request.receive(0);
-        String id = "upload-" + made.incrementAndGet();
+        String id = "upload-" + idCounter.incrementAndGet();
         uploads.put(id, new Upload(request.key(), metadata(request), new TreeMap<>()));
         return Answer.of(200, "<InitiateMultipartUploadResult><UploadId>" + id
                 + "</UploadId></InitiateMultipartUploadResult>");
     }
 
     private Answer part(S3Request request) throws IOException {
-        Optional<S3Request.Body> body = request.receive(KEPT);
+        Optional<S3Request.Body> body = request.receive(RETAINED_BYTES);
         synchronized (this) {
             Upload upload = uploads.get(request.query().get("uploadId"));
             if (upload == null || body.isEmpty()) {
@@ -197,7 +197,7 @@ final class FakeBucket {
     private synchronized Answer list(S3Request request) {
         String prefix = request.query().getOrDefault("prefix", "");
         String after = request.query().getOrDefault("start-after", "");
-        int most = Integer.parseInt(request.query().getOrDefault("max-keys", String.valueOf(MOST_LISTED)));
+        int most = Integer.parseInt(request.query().getOrDefault("max-keys", String.valueOf(DEFAULT_MAX_KEYS)));
         StringBuilder page = new StringBuilder("<ListBucketResult>");
         int listed = 0;
         boolean more = false;

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LongLine implements AutoCloseable {
     private static final int BUFFER = 128 << 10;
-    private static final int LEAST_READ = 4 << 10;
+    private static final int MIN_READ_BYTES = 4 << 10;
     /** Fixed, so that the kernel does not hide megabytes in each connection. */
     private static final int SOCKET_BUFFER = 256 << 10;
     /** Bytes are read this long before their turn, so that the line stays full while the thread waits for a core. */
@@ -243,7 +243,7 @@ public final class LongLine implements AutoCloseable {
 
         private void read(long now) {
             // A turn is a millisecond of the line, so that connections share it evenly.
-            int turn = Math.clamp((long) (shape.totalRate() / 1000), LEAST_READ, buffer.remaining());
+            int turn = Math.clamp((long) (shape.totalRate() / 1000), MIN_READ_BYTES, buffer.remaining());
             ByteBuffer bytes = buffer.slice(buffer.position(), turn);
             try {
                 ended = from.read(bytes) < 0;
@@ -263,7 +263,7 @@ public final class LongLine implements AutoCloseable {
             direction.busyUntil = Math.max(direction.busyUntil, now) + (long) (count * 1e9 / shape.totalRate());
             busyUntil = Math.max(direction.busyUntil,
                     Math.max(busyUntil, now) + (long) (count * 1e9 / shape.connectionRate()));
-            boolean full = buffer.position(buffer.position() + count).remaining() < LEAST_READ;
+            boolean full = buffer.position(buffer.position() + count).remaining() < MIN_READ_BYTES;
             inFlight.add(new Segment(bytes, busyUntil + shape.oneWay(), full ? buffer : null));
             queued += count;
             if (full) {

@@ -27,13 +27,13 @@ public final class S3Fake implements AutoCloseable {
 
     private final ServerSocket server;
     private final FakeBucket bucket = new FakeBucket();
-    private Seen seen = new Seen();
+    private Counters seen = new Counters();
 
     private S3Fake(ServerSocket server) {
         this.server = server;
     }
 
-    private static final class Seen {
+    private static final class Counters {
         private final CallCount calls = new CallCount();
         private long first;
         private long lastObject;
@@ -51,21 +51,21 @@ public final class S3Fake implements AutoCloseable {
         return URI.create("http://127.0.0.1:" + server.getLocalPort());
     }
 
-    public synchronized void begin() {
-        seen = new Seen();
+    public synchronized void resetCounters() {
+        seen = new Counters();
     }
 
-    /** Returns the requests counted since {@link #begin}. */
+    /** Returns the requests counted since {@link #resetCounters}. */
     public synchronized CallCount calls() {
         return seen.calls;
     }
 
-    /** Bytes of objects since {@link #begin}, without those of backups. */
+    /** Bytes of objects since {@link #resetCounters}, without those of backups. */
     public synchronized long bytes() {
         return seen.bytes;
     }
 
-    /** Returns the time from the first request since {@link #begin} to the last completed upload, excluding backups. */
+    /** Returns the time from the first request since {@link #resetCounters} to the last completed upload, excluding backups. */
     public synchronized Duration time() {
         return Duration.ofNanos(seen.lastObject - seen.first);
     }
@@ -87,12 +87,12 @@ public final class S3Fake implements AutoCloseable {
             OutputStream out = client.getOutputStream();
             for (Optional<S3Request> next = S3Request.next(in); next.isPresent(); next = S3Request.next(in)) {
                 S3Request request = next.get();
-                begins();
+                recordStart();
                 if (request.header("expect").isPresent()) {
                     out.write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
                 }
                 Answer answer = bucket.answer(request);
-                ended(request, answer);
+                recordCompletion(request, answer);
                 send(answer, out);
             }
         } catch (IOException _) {
@@ -100,11 +100,11 @@ public final class S3Fake implements AutoCloseable {
         }
     }
 
-    private synchronized void begins() {
+    private synchronized void recordStart() {
         seen.first = seen.first == 0 ? System.nanoTime() : seen.first;
     }
 
-    private synchronized void ended(S3Request request, Answer answer) {
+    private synchronized void recordCompletion(S3Request request, Answer answer) {
         Operation operation = request.operation();
         String about = request.key().isEmpty() ? request.query().getOrDefault("prefix", "") : request.key();
         seen.calls.add(operation.name(), UPLOADS.contains(operation), about, 1);

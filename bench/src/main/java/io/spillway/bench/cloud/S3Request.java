@@ -93,12 +93,12 @@ record S3Request(String method, String key, Map<String, String> query, Map<Strin
                     : query.containsKey("uploads") ? Operation.CreateMultipartUpload : Operation.Unknown;
             case "DELETE" -> upload ? Operation.AbortMultipartUpload : Operation.DeleteObject;
             case "HEAD" -> key.isEmpty() ? Operation.HeadBucket : Operation.HeadObject;
-            case "GET" -> key.isEmpty() ? question() : Operation.GetObject;
+            case "GET" -> key.isEmpty() ? bucketGetOperation() : Operation.GetObject;
             default -> Operation.Unknown;
         };
     }
 
-    private Operation question() {
+    private Operation bucketGetOperation() {
         if (query.containsKey("list-type")) {
             return Operation.ListObjectsV2;
         }
@@ -115,15 +115,15 @@ record S3Request(String method, String key, Map<String, String> query, Map<Strin
     Optional<Body> receive(int beginning) throws IOException {
         Map<String, String> said = new HashMap<>(headers);
         boolean isWanted = headers.containsKey(CRC32C) || headers.getOrDefault("x-amz-trailer", "").equals(CRC32C);
-        Taking taking = new Taking(in, beginning, isWanted ? new CRC32C() : new CRC32());
+        BodyReader taking = new BodyReader(in, beginning, isWanted ? new CRC32C() : new CRC32());
         if (header("x-amz-content-sha256").filter(how -> how.startsWith("STREAMING-")).isPresent()) {
             for (long chunk = chunk(); chunk > 0; chunk = chunk()) {
-                taking.take(chunk);
+                taking.read(chunk);
                 line(in);
             }
             headers(in, said);
         } else {
-            taking.take(Long.parseLong(headers.getOrDefault("content-length", "0")));
+            taking.read(Long.parseLong(headers.getOrDefault("content-length", "0")));
         }
         long length = Long.parseLong(
                 said.getOrDefault("x-amz-decoded-content-length", said.getOrDefault("content-length", "0")));
@@ -138,7 +138,7 @@ record S3Request(String method, String key, Map<String, String> query, Map<Strin
         return Long.parseLong(line(in).split(";", 2)[0], 16);
     }
 
-    private static final class Taking {
+    private static final class BodyReader {
         private final InputStream in;
         private final Checksum sum;
         private final byte[] piece = new byte[PIECE];
@@ -147,7 +147,7 @@ record S3Request(String method, String key, Map<String, String> query, Map<Strin
         private long length;
 
         /** @param sum the CRC-32C if it comes with one; otherwise the CRC-32, which SDKs send where they are asked for nothing */
-        Taking(InputStream in, int beginning, Checksum sum) {
+        BodyReader(InputStream in, int beginning, Checksum sum) {
             this.in = in;
             this.beginning = new byte[beginning];
             this.sum = sum;
@@ -157,7 +157,7 @@ record S3Request(String method, String key, Map<String, String> query, Map<Strin
             return ByteBuffer.allocate(Integer.BYTES).putInt((int) sum.getValue()).array();
         }
 
-        void take(long bytes) throws IOException {
+        void read(long bytes) throws IOException {
             for (long left = bytes; left > 0;) {
                 int count = in.read(piece, 0, (int) Math.min(piece.length, left));
                 if (count < 0) {

@@ -74,7 +74,7 @@ record AgingBucket(long objects, int hours, Instant now) {
     }
 
     /** Makes a directory with this bucket. Its objects have rows like any other, but no bytes in a volume. */
-    void make(DirectorySettings settings) throws IOException {
+    void create(DirectorySettings settings) throws IOException {
         ContainerRef bucket;
         try (DirectoryEngine directory = DirectoryEngine.open(settings, Clock.fixed(created(0), ZoneOffset.UTC),
                 new SecureRandom())) {
@@ -91,8 +91,8 @@ record AgingBucket(long objects, int hours, Instant now) {
         RandomGenerator random = new SplittableRandom(1);
         return LongStream.range(0, objects).boxed().flatMap(number -> {
             Instant time = created(number);
-            VersionId version = new VersionId(HexId.inOrderOfTime(time.toEpochMilli(), random));
-            var chunk = new ChunkReplica(new ChunkId(HexId.inOrderOfTime(random.nextLong(), random)),
+            VersionId version = new VersionId(HexId.timeOrdered(time.toEpochMilli(), random));
+            var chunk = new ChunkReplica(new ChunkId(HexId.timeOrdered(random.nextLong(), random)),
                     new NodeId(new UUID(1, 1)), new VolumeId(new UUID(1, 2)));
             var metachunk = new Metachunk(0, 0, BYTES, new BlockCrcs(new byte[Integer.BYTES]),
                     new Location.Local(List.of(chunk)));
@@ -106,7 +106,7 @@ record AgingBucket(long objects, int hours, Instant now) {
                                 List.of(new TieringCommand.ReadCount(head.key(), version, time, 2)))));
             }
             return commands.map(command -> new Operation(
-                    new OperationId(HexId.inOrderOfTime(time.toEpochMilli(), random)), time, command));
+                    new OperationId(HexId.timeOrdered(time.toEpochMilli(), random)), time, command));
         });
     }
 

@@ -22,28 +22,28 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.transition.Intent.Generation;
-import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.DirectorySettings;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.RemoteLayout;
-import io.spillway.policy.bill.Terms;
-import io.spillway.policy.bill.Terms.Growth;
+import io.spillway.policy.bill.BillingTerms;
+import io.spillway.policy.bill.BillingTerms.Growth;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
-import io.spillway.policy.price.Place;
+import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.journal.IntentJournal;
-import io.spillway.tier.pace.ClientsFirst;
+import io.spillway.tier.pace.MoveThrottle;
 import io.spillway.tier.plan.PolicyBill;
 import io.spillway.tier.run.Expirer;
 import io.spillway.tier.run.PolicyRun;
-import io.spillway.tier.run.RunCourse;
+import io.spillway.tier.run.RunControl;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.Spending;
 import io.spillway.tier.target.Compression;
@@ -132,7 +132,7 @@ public final class PolicyPasses {
             return;
         }
         long begin = System.nanoTime();
-        bucket.make(settings);
+        bucket.create(settings);
         print((System.nanoTime() - begin) / 1e9, "s", "filling a bucket with %,d objects".formatted(bucket.objects()));
         try (DirectoryEngine directory = DirectoryEngine.open(settings, Clock.systemUTC(), new SecureRandom())) {
             for (int hour = 0; hour < PASSES; hour++) {
@@ -195,13 +195,13 @@ public final class PolicyPasses {
         var store = new DirectoryCloudStore(new DirectoryTarget(Path.of("unused"), "unused", ""));
         Target cold = new Target("cold", "COLD", store, () -> {}, EncryptionKeys.NONE, Compression.off());
         var journal = new IntentJournal(directory.transitions(), Failpoints.NONE, new SecureRandom(),
-                Clock.systemUTC(), ClientsFirst.NOBODY);
+                Clock.systemUTC(), MoveThrottle.UNTHROTTLED);
         var request = new RunRequest(policy(extra), bucket.now().plus(Duration.ofHours(hour)), reach);
         var run = new PolicyRun(directory.candidates(), journal, _ -> Optional.of(cold), request,
-                Spending.Allowance.ALL,
-                new Expirer(directory.expiry(), SiteCopies.NONE, _ -> Optional.of(request.policy()),
+                Spending.Allowance.UNLIMITED,
+                new Expirer(directory.expiry(), SiteReplicaVerifier.NONE, _ -> Optional.of(request.policy()),
                         directory::time, _ -> {}, request.policy()),
-                RunCourse.WHOLE);
+                RunControl.FULL_RUN);
 
         Pass<RunReport> pass = Pass.of(run::run);
         RunReport report = pass.found;
@@ -218,13 +218,13 @@ public final class PolicyPasses {
 
     /** @throws IllegalStateException if it is not the bill of every object */
     static Pass<Bill> bill(DirectoryEngine directory, AgingBucket bucket) throws ObjectStoreException {
-        Tariff rare = PriceBooks.ours().find(new Place("aws", "us-east-1", "STANDARD_IA")).orElseThrow();
-        var terms = new Terms(bucket.now(), Map.of("cold", rare), Map.of(), Optional.empty(), Map.of(), 0,
-                new Growth.None(), Optional.empty(), RemoteLayout.single(32 << 20, 16 << 20), 0);
+        Tariff rare = PriceBooks.builtIn().find(new TariffId("aws", "us-east-1", "STANDARD_IA")).orElseThrow();
+        var terms = new BillingTerms(bucket.now(), Map.of("cold", rare), Map.of(), Optional.empty(), Map.of(), 0,
+                new Growth.None(), Optional.empty(), RemoteLayout.unpacked(32 << 20, 16 << 20), 0);
         Pass<Bill> pass = Pass.of(() -> PolicyBill.of(directory.candidates(), policy(Extra.NO_RULE), terms)
-                .make(new PolicyBill.Course() {
+                .calculate(new PolicyBill.ProgressListener() {
                 }));
-        Bill.Sum total = pass.found.total();
+        Bill.CostSummary total = pass.found.total();
         if (pass.found.objects() != bucket.objects() || total.objects() != bucket.objects()) {
             throw new IllegalStateException("the bill of " + bucket + " is " + total);
         }

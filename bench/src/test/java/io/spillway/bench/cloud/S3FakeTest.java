@@ -95,7 +95,7 @@ class S3FakeTest {
         client.putObject(put -> put.bucket("any").key("cluster/backups/one"), RequestBody.fromBytes(bytes));
         client.headObject(head -> head.bucket("any").key("pack"));
 
-        assertThat(fake.calls()).extracting(CallCount::uploads, CallCount::questions, CallCount::forBackups)
+        assertThat(fake.calls()).extracting(CallCount::uploads, CallCount::otherRequests, CallCount::forBackups)
                 .containsExactly(1L, 1L, 1L);
         assertThat(fake.bytes()).isEqualTo(bytes.length);
     }

@@ -22,7 +22,7 @@ class PolicyPassesTest {
     void eachPassPlansWhatCameOfAgeInItsHour() throws Exception {
         var settings = DirectorySettings.in(folder);
         var bucket = new AgingBucket(3500, 3, Instant.parse("2026-06-01T00:00:00Z"));
-        bucket.make(settings);
+        bucket.create(settings);
         try (DirectoryEngine directory = DirectoryEngine.open(settings, Clock.systemUTC(), new SecureRandom())) {
             for (int hour = 0; hour < 3; hour++) {
                 var report = PolicyPasses.pass(directory, bucket, hour).found();

@@ -28,7 +28,7 @@ public final class AccountCommand extends ConsoleCommand {
             "To create an account, create a key for it: see \"spillway key create\"."}, footer = {"%nExamples:",
                     "  spillway account list", "  spillway account list --json"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, AccountCalls.list(), AccountCommand::text);
+        return answer.show(appliance, AccountCalls.list(), AccountCommand::format);
     }
 
     @Command(name = "quota", description = {"Sets an account's quotas. Existing data is not affected.",
@@ -41,7 +41,7 @@ public final class AccountCommand extends ConsoleCommand {
             @Option(names = "--bytes", paramLabel = "SIZE", description = "Bytes in all its buckets, such as 5TiB.") @Nullable String bytes,
             @Option(names = "--uploads", paramLabel = "N", description = "Open multipart uploads.") @Nullable String uploads,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        Map<String, String> limits = QuotaText.limits(spec, objects, bytes);
+        Map<String, String> limits = QuotaText.parseLimits(spec, objects, bytes);
         if (buckets != null) {
             limits.put("buckets", buckets);
         }
@@ -52,7 +52,7 @@ public final class AccountCommand extends ConsoleCommand {
             throw new ParameterException(spec.commandLine(),
                     "specify a limit: --buckets, --objects, --bytes or --uploads");
         }
-        return answer.show(appliance, AccountCalls.setQuota(account, limits), changed -> text(changed));
+        return answer.show(appliance, AccountCalls.setQuota(account, limits), changed -> format(changed));
     }
 
     @Command(name = "delete", description = {"Deletes an account that has no buckets, with all its access keys.",
@@ -87,12 +87,12 @@ public final class AccountCommand extends ConsoleCommand {
                     + " key can restore them.", account);
             String answered = client.json(AccountCalls.shred(account));
             ShredAnswer shredded = AdminClient.read(answered, ShredAnswer.class);
-            answer.print(answered, () -> text(shredded));
+            answer.print(answered, () -> format(shredded));
             return shredded.left().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
         }
     }
 
-    private static String text(ShredAnswer shredded) {
+    private static String format(ShredAnswer shredded) {
         String key = "the encryption key of account " + shredded.account() + " is destroyed";
         return (shredded.left().isEmpty()
                 ? key + ", here and in every target\n"
@@ -106,11 +106,11 @@ public final class AccountCommand extends ConsoleCommand {
                         + " Objects that used the built-in key store (SSE-S3, SSE-KMS) are unreadable everywhere.");
     }
 
-    private static String text(AccountAnswer... accounts) {
+    private static String format(AccountAnswer... accounts) {
         TextTable table = new TextTable("ACCOUNT", "BUCKETS", "OBJECTS", "BYTES", "OPEN UPLOADS");
         for (AccountAnswer account : accounts) {
-            table.add(account.account(), QuotaText.count(account.buckets()), QuotaText.count(account.objects()),
-                    QuotaText.size(account.bytes()), QuotaText.count(account.uploads()));
+            table.add(account.account(), QuotaText.formatCount(account.buckets()), QuotaText.formatCount(account.objects()),
+                    QuotaText.formatSize(account.bytes()), QuotaText.formatCount(account.uploads()));
         }
         return table.toString();
     }

@@ -38,7 +38,7 @@ public final class AdminKeyCommand extends ConsoleCommand {
             "%nExample:",
             "  spillway key admin list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, AccessCalls.adminKeys(), AdminKeyCommand::text);
+        return answer.show(appliance, AccessCalls.adminKeys(), AdminKeyCommand::formatKeys);
     }
 
     @Command(name = "delete", description = "Deletes an admin key and revokes its token.", footer = {
@@ -53,7 +53,7 @@ public final class AdminKeyCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
-    private static String text(AdminKeyAnswer[] keys) {
+    private static String formatKeys(AdminKeyAnswer[] keys) {
         if (keys.length == 0) {
             return "no admin keys yet; create one with: spillway key admin create\n";
         }

@@ -31,19 +31,19 @@ public final class AuditLogCommand extends ClientCommand {
             AuditAnswer log = AdminClient.read(json, AuditAnswer.class);
             List<String> unread = Objects.requireNonNullElse(log.unreadNodes(), List.of());
             unread.forEach(node -> answer
-                    .preface("Node " + node + " does not answer; entries that it has not passed on are missing."));
+                    .printNotice("Node " + node + " does not answer; entries that it has not passed on are missing."));
             if (log.changes().size() == limit) {
-                answer.preface("The limit of " + limit + " is reached; raise --limit to see any older entries.");
+                answer.printNotice("The limit of " + limit + " is reached; raise --limit to see any older entries.");
             }
             answer.print(json,
                     () -> log.changes().isEmpty()
                             ? "no entries\n"
-                            : log.changes().stream().map(AuditLogCommand::text).collect(Collectors.joining()));
+                            : log.changes().stream().map(AuditLogCommand::formatEntry).collect(Collectors.joining()));
             return unread.isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
         }
     }
 
-    private static String text(AuditAnswer.Change change) {
+    private static String formatEntry(AuditAnswer.Change change) {
         return "%s %s from %s\n  %s%s: %s\n".formatted(change.time(), change.who(), change.client(), change.what(),
                 change.on().isEmpty() ? "" : " (" + change.on() + ")", change.result());
     }

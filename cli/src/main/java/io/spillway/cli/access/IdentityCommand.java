@@ -18,7 +18,7 @@ public final class IdentityCommand extends ConsoleCommand {
     @Command(name = "list", description = "Lists the users, groups and roles of all accounts.", footer = {"%nExample:",
             "  spillway account identity list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, AccessCalls.identities(), IdentityCommand::text);
+        return answer.show(appliance, AccessCalls.identities(), IdentityCommand::formatIdentities);
     }
 
     @Command(name = "revoke", description = "Deletes all access keys of a user, or ends all sessions of a role.", footer = {
@@ -29,7 +29,7 @@ public final class IdentityCommand extends ConsoleCommand {
                 identity -> "revoked the credentials of " + identity.arn() + "\n");
     }
 
-    private static String text(IdentityAnswer[] identities) {
+    private static String formatIdentities(IdentityAnswer[] identities) {
         if (identities.length == 0) {
             return "no users, groups or roles yet; create one with: aws iam create-user\n";
         }

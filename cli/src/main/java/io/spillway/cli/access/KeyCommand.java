@@ -46,13 +46,13 @@ public final class KeyCommand extends ConsoleCommand {
         if (scanner) {
             request.put("scanner", true);
         }
-        return answer.show(appliance, AccessCalls.createKey(request), KeyCommand::text);
+        return answer.show(appliance, AccessCalls.createKey(request), KeyCommand::format);
     }
 
     @Command(name = "list", description = "Lists the access keys of all accounts, without secrets.", footer = {
             "%nExamples:", "  spillway key list", "  spillway key list --json"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, AccessCalls.keys(), KeyCommand::text);
+        return answer.show(appliance, AccessCalls.keys(), KeyCommand::format);
     }
 
     @Command(name = "disable", description = {"Disables a key until it is enabled again.",
@@ -60,14 +60,14 @@ public final class KeyCommand extends ConsoleCommand {
                     "  spillway key disable SPWYABCDEFGHIJKLMNOP"})
     int disable(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return change(AccessCalls.disableKey(id), appliance, answer);
+        return updateKey(AccessCalls.disableKey(id), appliance, answer);
     }
 
     @Command(name = "enable", description = "Enables a disabled or rotated key. An expired key stays invalid.", footer = {
             "%nExample:", "  spillway key enable SPWYABCDEFGHIJKLMNOP"})
     int enable(@Parameters(paramLabel = "KEY", description = "The key's id.") String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return change(AccessCalls.enableKey(id), appliance, answer);
+        return updateKey(AccessCalls.enableKey(id), appliance, answer);
     }
 
     @Command(name = "scanner", description = {"Marks a key as a scanner, whose reads policies ignore.",
@@ -82,10 +82,10 @@ public final class KeyCommand extends ConsoleCommand {
                         + "\n");
     }
 
-    private int change(Call<KeyAnswer> call, ApplianceOptions appliance, AnswerOptions answer)
+    private int updateKey(Call<KeyAnswer> call, ApplianceOptions appliance, AnswerOptions answer)
             throws Exception {
         return answer.show(appliance, call,
-                key -> "key " + key.accessKeyId() + " of account " + key.account() + ": " + state(key) + "\n");
+                key -> "key " + key.accessKeyId() + " of account " + key.account() + ": " + formatState(key) + "\n");
     }
 
     @Command(name = "rotate", description = {
@@ -96,7 +96,7 @@ public final class KeyCommand extends ConsoleCommand {
     int rotate(@Parameters(paramLabel = "KEY", description = "The old key's id.") String id,
             @Option(names = "--overlap", paramLabel = "DURATION", defaultValue = "7d", description = "How long the old key still works (default: ${DEFAULT-VALUE}).") String overlap,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, AccessCalls.rotateKey(id, overlap), KeyCommand::text);
+        return answer.show(appliance, AccessCalls.rotateKey(id, overlap), KeyCommand::format);
     }
 
     @Command(name = "delete", description = {"Deletes a key permanently. To suspend a key, disable it.",
@@ -112,7 +112,7 @@ public final class KeyCommand extends ConsoleCommand {
         @Parameters(paramLabel = "KEY", description = "The id of an account's or IAM user's key, also a deleted one.")
         private String id = "";
         @Option(names = "--since", paramLabel = "TIME", converter = MomentConverter.class, description = "Leave out what the key did before this time, "
-                + MomentConverter.FORMS + ".")
+                + MomentConverter.FORMATS_HELP + ".")
         private Instant since = Instant.EPOCH;
     }
 
@@ -121,7 +121,7 @@ public final class KeyCommand extends ConsoleCommand {
             "  spillway key trace SPWYABCDEFGHIJKLMNOP --since 3d"})
     int trace(@Mixin LeakOptions leak, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
-        return answer.show(appliance, AccessCalls.traceKey(leak.id, leak.since), trace -> findings(trace, leak.since));
+        return answer.show(appliance, AccessCalls.traceKey(leak.id, leak.since), trace -> formatFindings(trace, leak.since));
     }
 
     @Command(name = "revoke", description = {
@@ -132,19 +132,19 @@ public final class KeyCommand extends ConsoleCommand {
             @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             if (!confirmation.isGiven()) {
-                confirmation.require(findings(client.call(AccessCalls.traceKey(leak.id, leak.since)), leak.since)
+                confirmation.require(formatFindings(client.call(AccessCalls.traceKey(leak.id, leak.since)), leak.since)
                         + "The key will be disabled. Removals cannot be undone; key trace --json saves the policies.");
             }
             String json = client.json(AccessCalls.revokeKey(leak.id, leak.since));
             KeyTraceAnswer result = AdminClient.read(json, KeyTraceAnswer.class);
-            answer.print(json, () -> result.revocationNotice() + "\n" + findings(result, leak.since));
+            answer.print(json, () -> result.revocationNotice() + "\n" + formatFindings(result, leak.since));
             return result.findings().stream().allMatch(finding -> finding.state().equals("revoked"))
                     ? ExitCode.DONE
                     : ExitCode.PARTLY;
         }
     }
 
-    private static String findings(KeyTraceAnswer trace, Instant since) {
+    private static String formatFindings(KeyTraceAnswer trace, Instant since) {
         String scope = trace.scope(since);
         var text = new StringBuilder(scope.isEmpty() ? "" : scope + "\n");
         trace.sections().forEach((heading, findings) -> {
@@ -156,7 +156,7 @@ public final class KeyCommand extends ConsoleCommand {
     }
 
     /** Formats the key as a section of an AWS credentials file, so that it can be appended to one. */
-    private static String text(NewKeyAnswer key) {
+    private static String format(NewKeyAnswer key) {
         return """
                 [%s]
                 aws_access_key_id = %s
@@ -164,15 +164,15 @@ public final class KeyCommand extends ConsoleCommand {
                 """.formatted(key.account(), key.accessKeyId(), key.secretAccessKey());
     }
 
-    private static String text(KeyAnswer[] keys) {
+    private static String format(KeyAnswer[] keys) {
         TextTable table = new TextTable("ACCOUNT", "ACCESS KEY", "STATE", "PERMISSIONS");
         for (KeyAnswer key : keys) {
-            table.add(key.account(), key.accessKeyId(), state(key), key.rights() + (key.scanner() ? "; scanner" : ""));
+            table.add(key.account(), key.accessKeyId(), formatState(key), key.rights() + (key.scanner() ? "; scanner" : ""));
         }
         return table.toString();
     }
 
-    private static String state(KeyAnswer key) {
+    private static String formatState(KeyAnswer key) {
         String ends = key.ends();
         // The time is shown in UTC, truncated to the minute.
         String when = ends == null ? "" : ends.substring(0, 16).replace('T', ' ');

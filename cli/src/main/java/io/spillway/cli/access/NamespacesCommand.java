@@ -50,7 +50,7 @@ public final class NamespacesCommand extends ConsoleCommand {
     @Command(name = "list", description = "Lists the namespaces with their settings, usage and replication.", footer = {
             "%nExample:", "  spillway namespace list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, NamespaceCalls.list(), NamespacesCommand::text);
+        return answer.show(appliance, NamespaceCalls.list(), NamespacesCommand::formatNamespaces);
     }
 
     @Command(name = "delete", description = "Deletes a namespace that has no accounts, targets, policies, webhooks or second site.", footer = {
@@ -65,7 +65,7 @@ public final class NamespacesCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
-    private static String text(NamespaceAnswer[] namespaces) {
+    private static String formatNamespaces(NamespaceAnswer[] namespaces) {
         TextTable table = new TextTable("NAME", "REGION", "DOMAIN", "STORAGE", "SLOTS", "BUCKETS", "SIZE",
                 "REPLICATION");
         for (NamespaceAnswer one : namespaces) {

@@ -35,7 +35,7 @@ public final class AlertCommand extends ConsoleCommand {
             @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
             client.execute(AlertCalls.add(Map.of("name", name, "url", url, "from", from, "to", to, "user", user,
-                    "password", password == null ? "" : read(password), "inside", inside)));
+                    "password", password == null ? "" : readPassword(password), "inside", inside)));
             out().println("saved channel " + name + "; test it with: spillway alert test " + name);
         }
         out().flush();
@@ -45,7 +45,7 @@ public final class AlertCommand extends ConsoleCommand {
     @Command(name = "list", description = "Lists the channels.", footer = {"%nExample:", "  spillway alert list"})
     int list(@Mixin AnswerOptions answer, @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(client, AlertCalls.list(), AlertCommand::channels);
+            answer.print(client, AlertCalls.list(), AlertCommand::formatChannels);
         }
         out().flush();
         return ExitCode.DONE;
@@ -55,7 +55,7 @@ public final class AlertCommand extends ConsoleCommand {
             "  spillway alert history"})
     int history(@Mixin AnswerOptions answer, @Mixin ApplianceOptions appliance) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(client, AlertCalls.list(), AlertCommand::deliveries);
+            answer.print(client, AlertCalls.list(), AlertCommand::formatDeliveries);
         }
         out().flush();
         return ExitCode.DONE;
@@ -85,7 +85,7 @@ public final class AlertCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
-    private String read(Path file) {
+    private String readPassword(Path file) {
         try {
             return Files.readString(file).strip();
         } catch (IOException e) {
@@ -93,7 +93,7 @@ public final class AlertCommand extends ConsoleCommand {
         }
     }
 
-    private static String channels(AlertChannelAnswer[] channels) {
+    private static String formatChannels(AlertChannelAnswer[] channels) {
         TextTable table = new TextTable("NAME", "TYPE", "DESTINATION", "PROBLEM");
         for (AlertChannelAnswer channel : channels) {
             table.add(channel.name(), channel.type(), channel.destination(), channel.problem());
@@ -101,7 +101,7 @@ public final class AlertCommand extends ConsoleCommand {
         return channels.length == 0 ? "no channels yet; add one with: spillway alert add NAME URL\n" : table.toString();
     }
 
-    private static String deliveries(AlertChannelAnswer[] channels) {
+    private static String formatDeliveries(AlertChannelAnswer[] channels) {
         TextTable table = new TextTable("TIME", "CHANNEL", "MESSAGE", "RESULT");
         for (var sent : AlertChannelAnswer.history(channels)) {
             table.add(sent.time(), sent.channel(), sent.subject(), sent.error().isEmpty() ? "delivered" : sent.error());

@@ -37,10 +37,10 @@ public final class ClusterCommand extends ConsoleCommand {
     @Command(name = "status", description = "Shows the nodes, the leader, and which nodes are unreachable.", footer = {
             "%nExample:", "  spillway cluster status"})
     int status(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, ClusterCalls.nodes(), ClusterCommand::text);
+        return answer.show(appliance, ClusterCalls.nodes(), ClusterCommand::format);
     }
 
-    private static String text(ClusterAnswer cluster) {
+    private static String format(ClusterAnswer cluster) {
         if (cluster.nodes().isEmpty()) {
             return "this appliance has one node; \"spillway node invite\" lets another one join%n".formatted();
         }
@@ -71,14 +71,14 @@ public final class ClusterCommand extends ConsoleCommand {
                                                 : "Too many nodes are down for a quorum, so nothing can be read or written. Start them. If they are permanently lost, see \"spillway cluster recover\"."),
                 (cluster.repairPaused()
                         ? "Repair is paused: replicas are neither counted nor rebuilt until \"spillway job resume repair\"."
-                        : text(cluster.repair()))
+                        : format(cluster.repair()))
                         + (away == 0
                                 ? ""
                                 : "%nReplicas on an unreachable node still count for ten minutes. Then they are rebuilt."
                                         .formatted()));
     }
 
-    private static String text(@Nullable RepairAnswer repair) {
+    private static String format(@Nullable RepairAnswer repair) {
         if (repair == null) {
             return "Replicas are not counted yet. Repair runs once there are several volumes.";
         }
@@ -113,9 +113,9 @@ public final class ClusterCommand extends ConsoleCommand {
                 answer.print(client, ClusterCalls.groupBuckets(group),
                         names -> Stream.of(names).map("%s%n"::formatted).collect(Collectors.joining()));
             } else if (bucket == null) {
-                answer.print(client, ClusterCalls.groups(), GroupText::of);
+                answer.print(client, ClusterCalls.groups(), GroupText::format);
             } else {
-                answer.print(client, ClusterCalls.bucketGroup(bucket), GroupText::of);
+                answer.print(client, ClusterCalls.bucketGroup(bucket), GroupText::format);
             }
         }
         return ExitCode.DONE;
@@ -131,7 +131,7 @@ public final class ClusterCommand extends ConsoleCommand {
         try (AdminClient client = appliance.connect()) {
             client.execute(ClusterCalls.moveBucket(bucket, to));
             int code = awaitMoves(waiting, () -> client.call(ClusterCalls.bucketGroup(bucket)).to() == null ? 0 : 1);
-            answer.print(client, ClusterCalls.bucketGroup(bucket), GroupText::of);
+            answer.print(client, ClusterCalls.bucketGroup(bucket), GroupText::format);
             return code;
         }
     }
@@ -143,19 +143,19 @@ public final class ClusterCommand extends ConsoleCommand {
         try (AdminClient client = appliance.connect()) {
             client.execute(ClusterCalls.rebalance());
             int code = awaitMoves(waiting, () -> client.call(ClusterCalls.groups()).pendingMoves());
-            answer.print(client, ClusterCalls.groups(), GroupText::of);
+            answer.print(client, ClusterCalls.groups(), GroupText::format);
             return code;
         }
     }
 
-    private int awaitMoves(Waiting waiting, Waiting.Question<Integer> pending) throws Exception {
+    private int awaitMoves(Waiting waiting, Waiting.Poll<Integer> pending) throws Exception {
         PrintWriter err = err();
-        if (!waiting.wanted()
-                || Waiting.until(left -> left == 0, waiting.end(), pending.ask(), pending,
+        if (!waiting.isRequested()
+                || Waiting.until(left -> left == 0, waiting.deadlineNanos(), pending.fetch(), pending,
                         left -> "pending moves: " + left, err) == 0) {
             return ExitCode.DONE;
         }
-        err.println("spillway: not finished after " + waiting.limit() + "; the appliance continues");
+        err.println("spillway: not finished after " + waiting.timeoutText() + "; the appliance continues");
         return ExitCode.FAILED;
     }
 

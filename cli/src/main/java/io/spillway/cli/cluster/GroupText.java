@@ -12,25 +12,25 @@ import io.spillway.cli.text.TextTable;
 final class GroupText {
     private GroupText() {}
 
-    static String of(GroupsAnswer answer) {
+    static String format(GroupsAnswer answer) {
         if (answer.groups().isEmpty()) {
             return "this appliance has one node, which holds all metadata%n".formatted();
         }
         TextTable table = new TextTable("GROUP", "STATE", "BUCKETS", "OBJECTS", "MEMBERS");
         for (MetadataGroup group : answer.groups()) {
             table.add(group.group() == 0 ? "0 (root)" : group.group(), group.state(), group.buckets(), group.objects(),
-                    of(group.members().getFirst()));
-            group.members().stream().skip(1).forEach(member -> table.add("", "", "", "", of(member)));
+                    format(group.members().getFirst()));
+            group.members().stream().skip(1).forEach(member -> table.add("", "", "", "", format(member)));
         }
         return table + (answer.pendingMoves() == 0 ? "" : "%nPending moves: %d%n".formatted(answer.pendingMoves()))
-                + answer.moves().stream().map(GroupText::of).collect(Collectors.joining());
+                + answer.moves().stream().map(GroupText::format).collect(Collectors.joining());
     }
 
-    private static String of(GroupReplica member) {
+    private static String format(GroupReplica member) {
         return member.address() + (member.state().equals("follower") ? "" : " (" + member.state() + ")");
     }
 
-    static String of(BucketMove move) {
+    static String format(BucketMove move) {
         return "bucket %s is in group %d%s%s%n".formatted(move.bucket(), move.group(),
                 move.to() == null || move.to() == move.group() ? "" : ", and moves to group " + move.to(),
                 move.problem() == null ? "" : "; retrying, because " + move.problem());

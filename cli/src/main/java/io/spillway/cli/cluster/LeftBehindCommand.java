@@ -37,17 +37,17 @@ import picocli.CommandLine.Parameters;
                 "%nExamples:", "  spillway site left-behind list", "  spillway site left-behind take photos --all",
                 "  spillway site left-behind drop photos a.jpg"})
 public final class LeftBehindCommand extends ConsoleCommand {
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
+    private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
             .withZone(ZoneId.systemDefault());
 
-    private static String text(Left left) {
+    private static String format(Left left) {
         String what = left.change() == null
                 ? new DataSize(left.bytes()).toString()
                 : PrintableWriter.line(left.change());
         return "%s/%s (%s), at %s since %s%n".formatted(left.bucket(), PrintableWriter.line(left.key()),
                 left.key().isEmpty() ? what : what + ", version " + left.version(),
                 left.here() ? "this site" : "the other site",
-                TIME.format(left.since()));
+                TIME_FORMAT.format(left.since()));
     }
 
     @Command(description = {"Lists the divergent writes.",
@@ -58,13 +58,13 @@ public final class LeftBehindCommand extends ConsoleCommand {
             @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.") @Nullable String prefix,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            Map<String, String> query = given("bucket", bucket, "prefix", prefix);
+            Map<String, String> query = nonNullParameters("bucket", bucket, "prefix", prefix);
             LeftBehindAnswer first = client.call(SiteCalls.leftBehind(query));
             String none = first.unheard().isEmpty()
                     ? "nothing was left behind"
                     : "divergent writes are not known yet: since the failover, the sites have not compared bucket "
                             + first.unheard().getFirst();
-            new ObjectList<>(LeftBehindCommand::text, Left::bytes, none, "left behind").print(out(), answer, query,
+            new ObjectList<>(LeftBehindCommand::format, Left::bytes, none, "left behind").print(out(), answer, query,
                     from -> {
                         LeftBehindAnswer page = from.containsKey("from")
                                 ? client.call(SiteCalls.leftBehind(from))
@@ -75,7 +75,7 @@ public final class LeftBehindCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
-    private static Map<String, String> given(@Nullable String... namesAndValues) {
+    private static Map<String, String> nonNullParameters(@Nullable String... namesAndValues) {
         Map<String, String> given = new HashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {
             String value = namesAndValues[i + 1];
@@ -113,7 +113,7 @@ public final class LeftBehindCommand extends ConsoleCommand {
             if (version != null && key == null) {
                 throw new RefusedException("--version-id needs the KEY too");
             }
-            return given("bucket", bucket, "key", key, "version", settings ? VersionId.NULL.value() : version, "prefix",
+            return nonNullParameters("bucket", bucket, "key", key, "version", settings ? VersionId.NULL.value() : version, "prefix",
                     prefix);
         }
     }
@@ -131,8 +131,8 @@ public final class LeftBehindCommand extends ConsoleCommand {
         if (as != null && chosen.key == null) {
             throw new RefusedException("--as needs a KEY");
         }
-        query.putAll(given("as", as));
-        return decide(SiteCalls::takeLeftBehind, query, "taken", appliance, answer);
+        query.putAll(nonNullParameters("as", as));
+        return resolveWrites(SiteCalls::takeLeftBehind, query, "taken", appliance, answer);
     }
 
     @Command(description = "Deletes divergent writes permanently.", footer = {"%nExample:",
@@ -142,10 +142,10 @@ public final class LeftBehindCommand extends ConsoleCommand {
         Map<String, String> query = chosen.query();
         confirmation.require("No site has another copy of these " + (chosen.settings ? "settings" : "objects")
                 + ". They cannot be restored.");
-        return decide(SiteCalls::dropLeftBehind, query, "dropped", appliance, answer);
+        return resolveWrites(SiteCalls::dropLeftBehind, query, "dropped", appliance, answer);
     }
 
-    private int decide(Function<Map<String, ?>, Call<Decided>> decision, Map<String, String> query, String done,
+    private int resolveWrites(Function<Map<String, ?>, Call<Decided>> decision, Map<String, String> query, String done,
             ApplianceOptions appliance,
             AnswerOptions answer) throws Exception {
         long objects = 0;
@@ -165,11 +165,11 @@ public final class LeftBehindCommand extends ConsoleCommand {
             } while (page.next() != null);
         }
         Decided whole = new Decided(objects, bytes, kept, null);
-        answer.print(AdminClient.write(whole), () -> text(whole, done));
+        answer.print(AdminClient.write(whole), () -> format(whole, done));
         return kept.isEmpty() && whole.objects() > 0 ? ExitCode.DONE : ExitCode.PARTLY;
     }
 
-    private static String text(Decided decided, String done) {
+    private static String format(Decided decided, String done) {
         if (decided.objects() == 0 && decided.kept().isEmpty()) {
             return "no such object was left behind (--as skips metadata changes); see: spillway site left-behind list%n"
                     .formatted();

@@ -24,12 +24,12 @@ import picocli.CommandLine.Parameters;
         "  spillway node list", "  spillway node drain 0b1c7f0e"})
 public final class NodeCommand extends ServiceVerbs {
     @Override
-    String noun() {
+    String commandName() {
         return "node";
     }
 
     @Override
-    Stream<String> others(ServicesAnswer services) {
+    Stream<String> idsOfOtherKind(ServicesAnswer services) {
         return services.volumes().stream().map(VolumeService::volume);
     }
 
@@ -39,12 +39,12 @@ public final class NodeCommand extends ServiceVerbs {
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             ServicesAnswer services = client.call(ClusterCalls.services());
-            answer.print(AdminClient.write(services.nodes()), () -> text(services));
+            answer.print(AdminClient.write(services.nodes()), () -> formatNodes(services));
         }
         return ExitCode.DONE;
     }
 
-    public static String text(ServicesAnswer services) {
+    public static String formatNodes(ServicesAnswer services) {
         TextTable nodes = new TextTable("NODE", "WRITE", "READ", "LOCATION", "WHY");
         for (NodeService node : services.nodes()) {
             nodes.add(node.node(), node.writing(), node.reading(), node.location().isEmpty() ? "-" : node.location(),
@@ -61,7 +61,7 @@ public final class NodeCommand extends ServiceVerbs {
             @Option(names = "--address", paramLabel = "HOST:PORT", description = "The address at which other nodes reach this node; they also use the next port. Only the first"
                     + " invitation uses it (default: cluster.address, or this machine's first address).") @Nullable String address,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return invitation(address, null, appliance, answer);
+        return printInvitation(address, null, appliance, answer);
     }
 
     @Command(name = "replace", description = {"Prints a join token for a new node that replaces a lost one.",
@@ -72,19 +72,19 @@ public final class NodeCommand extends ServiceVerbs {
     int replace(
             @Parameters(paramLabel = "NODE", description = "The lost node, as \"node list\" names it.") String node,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return invitation(null, node, appliance, answer);
+        return printInvitation(null, node, appliance, answer);
     }
 
-    private int invitation(@Nullable String address, @Nullable String replaces, ApplianceOptions appliance,
+    private int printInvitation(@Nullable String address, @Nullable String replaces, ApplianceOptions appliance,
             AnswerOptions answer) throws Exception {
-        Map<String, String> wish = new HashMap<>();
+        Map<String, String> request = new HashMap<>();
         if (address != null) {
-            wish.put("address", address);
+            request.put("address", address);
         }
         if (replaces != null) {
-            wish.put("replaces", replaces);
+            request.put("replaces", replaces);
         }
-        return answer.show(appliance, ClusterCalls.invite(wish),
+        return answer.show(appliance, ClusterCalls.invite(request),
                 invitation -> "On the other machine, within an hour:%n%n  spillway serve --join %s%n"
                         .formatted(invitation.token()));
     }

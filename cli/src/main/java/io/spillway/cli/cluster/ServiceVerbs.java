@@ -21,60 +21,60 @@ import picocli.CommandLine.Parameters;
 /** The subcommands that the node and volume commands share. */
 @Command
 abstract class ServiceVerbs extends ConsoleCommand {
-    static final String ID = "Its ID, or the beginning of it.";
+    static final String ID_HELP = "Its ID, or the beginning of it.";
 
     /** Returns the command's name, for use in suggested commands. */
-    abstract String noun();
+    abstract String commandName();
 
     /**
      * Returns the IDs that this command must refuse: a node's ID in place of a volume's would drain a whole machine.
      */
-    abstract Stream<String> others(ServicesAnswer services);
+    abstract Stream<String> idsOfOtherKind(ServicesAnswer services);
 
     @Command(description = {"Keeps its score at 0 for maintenance, so that new data goes elsewhere.",
             "Load balancers avoid a locked node by /health/ready, and an unlocked node becomes the leader."}, footer = {
                     "%nExample:", "  spillway ${PARENT-COMMAND-NAME} lock 0b1c7f0e"})
-    int lock(@Parameters(paramLabel = "ID", description = ID) String id,
+    int lock(@Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Option(names = "--score", paramLabel = "0..100", defaultValue = "0", description = "The maximum score. Default: ${DEFAULT-VALUE}") int score,
             @Mixin ApplianceOptions appliance) throws Exception {
-        return change(id, ClusterCalls.mark(id, Map.of("mark", "locked", "score", score)), appliance,
-                id + " is locked. Undo this with: spillway " + noun() + " unlock " + id);
+        return changeServiceState(id, ClusterCalls.mark(id, Map.of("mark", "locked", "score", score)), appliance,
+                id + " is locked. Undo this with: spillway " + commandName() + " unlock " + id);
     }
 
     @Command(description = "Moves its replicas elsewhere. It gets no new data.", footer = {"%nExample:",
             "  spillway ${PARENT-COMMAND-NAME} drain 0b1c7f0e"})
-    int drain(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin ApplianceOptions appliance)
+    int drain(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin ApplianceOptions appliance)
             throws Exception {
-        return change(id, ClusterCalls.mark(id, "draining"), appliance,
+        return changeServiceState(id, ClusterCalls.mark(id, "draining"), appliance,
                 id + " is draining. \"spillway volume list\" shows how much is left. To use it again: spillway "
-                        + noun() + " unlock " + id);
+                        + commandName() + " unlock " + id);
     }
 
     @Command(description = "Drains it permanently. A node then leaves the cluster, and a volume can be removed.", footer = {
             "%nExample:", "  spillway ${PARENT-COMMAND-NAME} decommission 0b1c7f0e"})
-    int decommission(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin ApplianceOptions appliance)
+    int decommission(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin ApplianceOptions appliance)
             throws Exception {
-        return change(id, ClusterCalls.mark(id, "decommissioned"), appliance, id
+        return changeServiceState(id, ClusterCalls.mark(id, "decommissioned"), appliance, id
                 + " is draining. When \"spillway volume list\" shows no chunks there, a node leaves automatically. For a volume, then remove it from \"volumes\" in the configuration and restart its node.");
     }
 
     @Command(description = "Returns it to service after lock, drain, decommission or abandon.", footer = {"%nExample:",
             "  spillway ${PARENT-COMMAND-NAME} unlock 0b1c7f0e"})
-    int unlock(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin ApplianceOptions appliance)
+    int unlock(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin ApplianceOptions appliance)
             throws Exception {
-        return change(id, ClusterCalls.unmark(id), appliance, id + " is back in service");
+        return changeServiceState(id, ClusterCalls.unmark(id), appliance, id + " is back in service");
     }
 
     int declareLost(String id, Confirmation confirmation, ApplianceOptions appliance) throws Exception {
         confirmation.require("Replicas on volume " + id + " will be abandoned. Data with no replica elsewhere is lost.");
-        return change(id, ClusterCalls.mark(id, "lost"), appliance, "volume " + id
+        return changeServiceState(id, ClusterCalls.mark(id, "lost"), appliance, "volume " + id
                 + " is declared lost, and its replicas are being rebuilt; see: spillway job show repair");
     }
 
-    private int change(String id, Call<ServicesAnswer> call, ApplianceOptions appliance, String done) throws Exception {
+    private int changeServiceState(String id, Call<ServicesAnswer> call, ApplianceOptions appliance, String done) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            if (others(client.call(ClusterCalls.services())).anyMatch(other -> other.startsWith(id))) {
-                throw new RefusedException("%s is not the ID of a %2$s; see: spillway %2$s list".formatted(id, noun()));
+            if (idsOfOtherKind(client.call(ClusterCalls.services())).anyMatch(other -> other.startsWith(id))) {
+                throw new RefusedException("%s is not the ID of a %2$s; see: spillway %2$s list".formatted(id, commandName()));
             }
             client.execute(call);
         }

@@ -25,21 +25,21 @@ public final class ServicesCommand extends ServiceVerbs implements Callable<Inte
     @Override
     public Integer call() throws Exception {
         return answer.show(appliance, ClusterCalls.services(),
-                services -> NodeCommand.text(services) + "\n" + VolumeCommand.text(services));
+                services -> NodeCommand.formatNodes(services) + "\n" + VolumeCommand.formatVolumes(services));
     }
 
     @Override
-    String noun() {
+    String commandName() {
         return "services";
     }
 
     @Override
-    Stream<String> others(ServicesAnswer services) {
+    Stream<String> idsOfOtherKind(ServicesAnswer services) {
         return Stream.empty();
     }
 
     @Command(description = "Declares a volume permanently lost.")
-    int lost(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin Confirmation confirmation,
+    int lost(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance) throws Exception {
         return declareLost(id, confirmation, appliance);
     }

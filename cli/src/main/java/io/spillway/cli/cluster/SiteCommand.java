@@ -39,8 +39,8 @@ import picocli.CommandLine.Parameters;
                 "  spillway site add cloud --endpoint https://b.example.com:9320 --invitation ABCDE-...",
                 "  spillway site replicate --buckets 'raw-*'", "  spillway site status"})
 public final class SiteCommand extends ConsoleCommand {
-    private static final int SHOWN = 10;
-    private static final String TAKES_TARGETS = " This site takes over the other's targets.\n";
+    private static final int MAX_NAMES_SHOWN = 10;
+    private static final String TARGET_TAKEOVER_NOTICE = " This site takes over the other's targets.\n";
 
     @Command(name = "invite", description = {
             "Prepares this appliance to become a secondary site. It must have no buckets.",
@@ -50,7 +50,7 @@ public final class SiteCommand extends ConsoleCommand {
             @Option(names = "--invitation", paramLabel = "TOKEN", description = "Use this token, which the other site knows already; at least 20 characters.") @Nullable String token,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            URI here = address(client.call(ClusterCalls.status()).s3());
+            URI here = advertisedEndpoint(client.call(ClusterCalls.status()).s3());
             boolean local = InetAddress.getByName(here.getHost()).isLoopbackAddress();
             answer.print(client, SiteCalls.invite(token == null ? Map.of() : Map.of("token", token)),
                     invitation -> "run this at the other site. \"second\" will be this site's name there. "
@@ -66,7 +66,7 @@ public final class SiteCommand extends ConsoleCommand {
     }
 
     /** Returns the endpoint for other machines, replacing a wildcard address such as 0.0.0.0 with the host name. */
-    private static URI address(String s3) throws UnknownHostException {
+    private static URI advertisedEndpoint(String s3) throws UnknownHostException {
         URI here = URI.create(s3);
         return InetAddress.getByName(here.getHost()).isAnyLocalAddress()
                 ? URI.create(here.getScheme() + "://" + InetAddress.getLocalHost().getHostName() + ":" + here.getPort())
@@ -143,7 +143,7 @@ public final class SiteCommand extends ConsoleCommand {
                                 + " spillway site replicate --again " + bucket + "\n").collect(Collectors.joining()));
                 return ExitCode.DONE;
             }
-            String consequences = (ending(client, buckets) + (again == null
+            String consequences = (deselectionWarning(client, buckets) + (again == null
                     ? ""
                     : " The other site's copy of " + String.join(", ", again)
                             + " will match this site's. Objects deleted here since replication ended will be"
@@ -154,13 +154,13 @@ public final class SiteCommand extends ConsoleCommand {
             }
             answer.print(client, SiteCalls.replicate(buckets),
                     site -> "site " + site.name() + " gets the buckets " + String.join(", ", site.patterns())
-                            + "; see the progress with: spillway site status\n" + kept(site));
+                            + "; see the progress with: spillway site status\n" + formatRetained(site));
         }
         return ExitCode.DONE;
     }
 
     /** Returns a warning about the buckets that the new patterns stop replicating, or an empty string. */
-    public static String ending(AdminClient client, Map<String, List<String>> buckets) throws Exception {
+    public static String deselectionWarning(AdminClient client, Map<String, List<String>> buckets) throws Exception {
         if (!buckets.containsKey("patterns")) {
             return "";
         }
@@ -168,7 +168,7 @@ public final class SiteCommand extends ConsoleCommand {
                 .buckets();
         return ending.isEmpty()
                 ? ""
-                : "These buckets will no longer be replicated: " + some(ending)
+                : "These buckets will no longer be replicated: " + abbreviateList(ending)
                         + ". The other site keeps its copies as they are.";
     }
 
@@ -189,8 +189,8 @@ public final class SiteCommand extends ConsoleCommand {
             @Option(names = "--late", description = "List up to 100 late objects per bucket, instead of 10 in total.") boolean late,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            answer.print(client, SiteCalls.status(), site -> text(site, late ? Integer.MAX_VALUE : SHOWN)
-                    + new ActivityWatch(client, one -> one.kind().equals("site")).running());
+            answer.print(client, SiteCalls.status(), site -> format(site, late ? Integer.MAX_VALUE : MAX_NAMES_SHOWN)
+                    + new ActivityWatch(client, one -> one.kind().equals("site")).formatRunning());
         }
         return ExitCode.DONE;
     }
@@ -208,32 +208,32 @@ public final class SiteCommand extends ConsoleCommand {
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             SiteAnswer now = client.call(SiteCalls.status());
-            String settings = SiteSettingsCommand.problems(client);
-            now.refusalWarnings().forEach(answer::preface);
+            String settings = SiteSettingsCommand.blockingDifferences(client);
+            now.refusalWarnings().forEach(answer::printNotice);
             if (!lost && now.name() != null && !now.role().equals("WRITES")) {
                 confirmation
                         .require("Site " + now.name()
                                 + " stops accepting writes, sends its remaining changes, and becomes the secondary."
                                 + (now.problem() == null ? " No data is lost." : "")
-                                + " Clients get 503 briefly, and must then write here." + TAKES_TARGETS
-                                + settings + problem(now));
+                                + " Clients get 503 briefly, and must then write here." + TARGET_TAKEOVER_NOTICE
+                                + settings + formatProblem(now));
             }
             if (lost && now.name() != null) {
                 long late = now.buckets().stream().mapToLong(BucketAnswer::late).sum();
-                confirmation.require((isBegun(now)
-                        ? "This site is complete up to " + second(now.complete()) + "; later writes at site "
+                confirmation.require((hasCompletedInitialSync(now)
+                        ? "This site is complete up to " + formatTime(now.complete()) + "; later writes at site "
                                 + now.name() + " are missing here"
                         : "This site has not received everything from site " + now.name() + " yet; the rest is missing here")
                         + (late == 0
                                 ? "."
                                 : ", and so are " + late
                                         + " objects that spillway site status names.")
-                        + incomplete(now) + " Clients must no longer reach site " + now.name() + "." + TAKES_TARGETS
-                        + settings + problem(now));
+                        + incompleteBucketsWarning(now) + " Clients must no longer reach site " + now.name() + "." + TARGET_TAKEOVER_NOTICE
+                        + settings + formatProblem(now));
             }
             Map<String, Object> promotion = new HashMap<>(Map.of("lost", lost));
             String promoted = client.json(SiteCalls.promote(promotion));
-            String warnings = settings + SiteSettingsCommand.claims(client);
+            String warnings = settings + SiteSettingsCommand.targetWarnings(client);
             answer.print(promoted, SiteAnswer.class,
                     _ -> "this site is now the primary; send the clients here\n" + warnings);
         }
@@ -259,14 +259,14 @@ public final class SiteCommand extends ConsoleCommand {
                                 "Site " + now.name() + " is the primary now. After failback, clients must write here.");
             }
             String compared = client.json(SiteCalls.failBack());
-            String warnings = SiteSettingsCommand.problems(client) + SiteSettingsCommand.claims(client);
+            String warnings = SiteSettingsCommand.blockingDifferences(client) + SiteSettingsCommand.targetWarnings(client);
             answer.print(compared, ProofAnswer.class,
-                    proof -> text(proof) + "this site is now the primary; send the clients here\n" + warnings);
+                    proof -> format(proof) + "this site is now the primary; send the clients here\n" + warnings);
         }
         return ExitCode.DONE;
     }
 
-    private static String incomplete(SiteAnswer site) {
+    private static String incompleteBucketsWarning(SiteAnswer site) {
         List<String> names = site.buckets().stream().filter(bucket -> !bucket.whole()).map(BucketAnswer::name).toList();
         // On the primary, an incomplete bucket is incomplete only at the other site.
         return names.isEmpty() || !"FOLLOWS".equals(site.role())
@@ -284,16 +284,16 @@ public final class SiteCommand extends ConsoleCommand {
         try (AdminClient client = appliance.connect()) {
             String proof = client.json(SiteCalls.verify());
             SiteAnswer site = client.call(SiteCalls.status());
-            answer.print(proof, ProofAnswer.class, compared -> text(compared) + alone(site) + problem(site));
+            answer.print(proof, ProofAnswer.class, compared -> format(compared) + formatUnreplicated(site) + formatProblem(site));
             return AdminClient.read(proof, ProofAnswer.class).equal() ? ExitCode.DONE : ExitCode.PARTLY;
         }
     }
 
-    private static String text(ProofAnswer proof) {
+    private static String format(ProofAnswer proof) {
         TextTable table = new TextTable("BUCKET", "VERSIONS", "BYTES", "CHANGE", "REPAIRED", "LATE");
         proof.buckets().forEach(bucket -> table.add(bucket.name(), bucket.slots(), bucket.bytes(), bucket.position(),
                 bucket.mended(), bucket.late()));
-        return second(proof.at()) + ": site " + proof.site()
+        return formatTime(proof.at()) + ": site " + proof.site()
                 + (proof.equal()
                         ? " is in sync for these buckets\n"
                         : " is out of sync; spillway site status names what is missing or left behind\n")
@@ -310,16 +310,16 @@ public final class SiteCommand extends ConsoleCommand {
     int drill(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             String drill = client.json(SiteCalls.drill());
-            String alone = names("not replicated", client.call(SiteCalls.status()).alone());
-            answer.print(drill, DrillAnswer.class, report -> text(report) + alone);
+            String alone = formatBucketList("not replicated", client.call(SiteCalls.status()).alone());
+            answer.print(drill, DrillAnswer.class, report -> format(report) + alone);
             return AdminClient.read(drill, DrillAnswer.class).ready() ? ExitCode.DONE : ExitCode.PARTLY;
         }
     }
 
-    private static String text(DrillAnswer drill) {
-        StringBuilder text = new StringBuilder(second(drill.at())).append(": the secondary ")
+    private static String format(DrillAnswer drill) {
+        StringBuilder text = new StringBuilder(formatTime(drill.at())).append(": the secondary ")
                 .append(drill.ready() ? "is ready for failover" : "is not ready for failover")
-                .append(". It was complete up to ").append(second(drill.complete())).append(", with ")
+                .append(". It was complete up to ").append(formatTime(drill.complete())).append(", with ")
                 .append(drill.keys()).append(" access keys.\n");
         TextTable table = new TextTable("BUCKET", "WRITABLE", "OBJECTS READ", "BYTES");
         drill.buckets().forEach(bucket -> table.add(bucket.name(),
@@ -336,7 +336,7 @@ public final class SiteCommand extends ConsoleCommand {
         try (AdminClient client = appliance.connect()) {
             confirmation.require("Replication will end, and this site will accept writes independently."
                     + " Policies from the other site are paused if they govern read-only copies here, or if this is the secondary."
-                    + reliedOn(client.call(SiteCalls.status())));
+                    + soleCopyWarning(client.call(SiteCalls.status())));
             client.execute(SiteCalls.remove());
         }
         out().println("this site is no longer paired");
@@ -345,7 +345,7 @@ public final class SiteCommand extends ConsoleCommand {
     }
 
     /** Returns whether the secondary has ever been complete. */
-    private static boolean isBegun(SiteAnswer site) {
+    private static boolean hasCompletedInitialSync(SiteAnswer site) {
         return site.complete() != null && !site.complete().equals(Instant.EPOCH);
     }
 
@@ -354,26 +354,26 @@ public final class SiteCommand extends ConsoleCommand {
      *
      * @param shown the maximum number of late objects to list
      */
-    public static String text(SiteAnswer site, int shown) {
+    public static String format(SiteAnswer site, int shown) {
         if (site.name() == null) {
             return "this site is not paired; to add a secondary, see: spillway site --help\n";
         }
         if (site.role().equals("RESTORED")) {
             return "writes are blocked: this site was restored from a backup, and site " + site.name()
-                    + " may have newer data\n" + problem(site);
+                    + " may have newer data\n" + formatProblem(site);
         }
         StringBuilder text = new StringBuilder(switch (site.role()) {
             case "WRITES" -> "this site is the primary; site " + site.name() + " is the secondary";
             case "HANDS_OVER" -> "a failover is in progress between this site and site " + site.name();
             default -> "site " + site.name() + " is the primary; this site is the secondary";
-        }).append(isBegun(site) ? ", complete up to " + second(site.complete()) : ", and is not complete yet")
+        }).append(hasCompletedInitialSync(site) ? ", complete up to " + formatTime(site.complete()) : ", and is not complete yet")
                 .append('\n');
-        text.append(problem(site));
+        text.append(formatProblem(site));
         if (site.buckets().isEmpty()) {
             return text.append(site.patterns().isEmpty()
                     ? "no bucket is replicated; select buckets on the primary with: spillway site replicate\n"
                     : "no bucket matching " + String.join(" or ", site.patterns()) + " is replicated\n")
-                    .append(alone(site)).append(kept(site)).toString();
+                    .append(formatUnreplicated(site)).append(formatRetained(site)).toString();
         }
         TextTable table = new TextTable("BUCKET", "STATE", "LATE");
         for (BucketAnswer bucket : site.buckets()) {
@@ -382,58 +382,58 @@ public final class SiteCommand extends ConsoleCommand {
                     : bucket.lagMillis() > 1000 ? bucket.lagMillis() / 1000 + " s behind" : "up to date",
                     bucket.late());
         }
-        text.append(table).append(alone(site)).append(kept(site));
+        text.append(table).append(formatUnreplicated(site)).append(formatRetained(site));
         if (site.left() > 0) {
             text.append("left behind by a lost site: ").append(site.left())
                     .append(" changes; see them with: spillway site left-behind list\n");
         }
         List<String> late = site.buckets().stream().flatMap(bucket -> bucket.lateObjects().stream()
-                .map(object -> bucket.name() + "/" + object.key() + " is late since " + second(object.since()) + ": "
+                .map(object -> bucket.name() + "/" + object.key() + " is late since " + formatTime(object.since()) + ": "
                         + object.reason() + "\n"))
                 .limit(shown).toList();
         late.forEach(text::append);
         long more = site.buckets().stream().mapToLong(BucketAnswer::late).sum() - late.size();
         if (more > 0) {
             text.append("and ").append(more).append(" more late objects")
-                    .append(shown == SHOWN ? "; see them with: spillway site status --late\n" : "\n");
+                    .append(shown == MAX_NAMES_SHOWN ? "; see them with: spillway site status --late\n" : "\n");
         }
         return text.toString();
     }
 
-    private static String problem(SiteAnswer site) {
+    private static String formatProblem(SiteAnswer site) {
         return site.problem() == null ? "" : "problem: " + site.problem() + "\n";
     }
 
     /** Lists the buckets that would be lost with this site. */
-    private static String alone(SiteAnswer site) {
-        return names("only this site has", site.alone());
+    private static String formatUnreplicated(SiteAnswer site) {
+        return formatBucketList("only this site has", site.alone());
     }
 
-    private static String names(String what, List<String> buckets) {
+    private static String formatBucketList(String what, List<String> buckets) {
         return buckets.isEmpty()
                 ? ""
-                : what + ": " + some(buckets) + "\n";
+                : what + ": " + abbreviateList(buckets) + "\n";
     }
 
-    private static String some(List<String> buckets) {
-        return buckets.stream().limit(SHOWN).collect(Collectors.joining(", "))
-                + (buckets.size() > SHOWN ? " and " + (buckets.size() - SHOWN) + " more" : "");
+    private static String abbreviateList(List<String> buckets) {
+        return buckets.stream().limit(MAX_NAMES_SHOWN).collect(Collectors.joining(", "))
+                + (buckets.size() > MAX_NAMES_SHOWN ? " and " + (buckets.size() - MAX_NAMES_SHOWN) + " more" : "");
     }
 
-    private static String kept(SiteAnswer site) {
-        return names("no longer replicated; " + (site.role().equals("FOLLOWS") ? "this site" : site.name())
+    private static String formatRetained(SiteAnswer site) {
+        return formatBucketList("no longer replicated; " + (site.role().equals("FOLLOWS") ? "this site" : site.name())
                 + " keeps its copy", site.kept());
     }
 
     /** Returns a warning about the objects that only the secondary still holds, or an empty string. */
-    public static String reliedOn(SiteAnswer site) {
+    public static String soleCopyWarning(SiteAnswer site) {
         return "WRITES".equals(site.role()) && !site.kept().isEmpty()
                 ? " Site " + site.name() + " has the only copy of objects deleted here after replication ended, in the buckets "
                         + String.join(", ", site.kept()) + "."
                 : "";
     }
 
-    private static String second(@Nullable Instant time) {
+    private static String formatTime(@Nullable Instant time) {
         return time == null ? "never" : time.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 }

@@ -34,7 +34,7 @@ public final class SiteSettingsCommand extends ConsoleCommand {
         public boolean isGiven(boolean mayAsk) {
             return share != null
                     ? share
-                    : mayAsk && Confirmation.agrees(
+                    : mayAsk && Confirmation.askYesNo(
                             "With the credentials of your targets, the secondary continues tiering after a failover. Anyone who controls that site could then also change what is in the targets.",
                             "Share them? [y/N] ");
         }
@@ -72,8 +72,8 @@ public final class SiteSettingsCommand extends ConsoleCommand {
         return answer.show(appliance, call,
                 settings -> (settings.differences().isEmpty()
                         ? "no setting is known to differ\n"
-                        : lines(settings.differences().stream()))
-                        + credentials(settings.sharesCredentials()) + notes(settings));
+                        : formatDifferences(settings.differences().stream()))
+                        + credentials(settings.sharesCredentials()) + formatWarnings(settings));
     }
 
     static String credentials(boolean shared) {
@@ -82,28 +82,28 @@ public final class SiteSettingsCommand extends ConsoleCommand {
                 : "target credentials are not replicated; to change that, run at the primary: spillway site settings credentials share\n";
     }
 
-    private static String lines(Stream<SiteAnswer.DifferenceAnswer> differences) {
+    private static String formatDifferences(Stream<SiteAnswer.DifferenceAnswer> differences) {
         return differences.map(difference -> (difference.blocking() ? "problem: " : "") + difference.setting() + ": "
                 + difference.reason() + "\n").collect(Collectors.joining());
     }
 
-    private static String notes(SiteSettingsAnswer settings) {
+    private static String formatWarnings(SiteSettingsAnswer settings) {
         return settings.notes().stream().map(note -> "warning: " + note + "\n").collect(Collectors.joining());
     }
 
     /** Lists the settings that a failover would lose or has lost, one per line. */
-    static String problems(AdminClient client) throws UnreachableException {
-        return last(client)
-                .map(settings -> lines(settings.differences().stream().filter(SiteAnswer.DifferenceAnswer::blocking)))
+    static String blockingDifferences(AdminClient client) throws UnreachableException {
+        return fetchLastComparison(client)
+                .map(settings -> formatDifferences(settings.differences().stream().filter(SiteAnswer.DifferenceAnswer::blocking)))
                 .orElse("");
     }
 
     /** Returns the warnings about target ownership to print after a promotion. */
-    static String claims(AdminClient client) throws UnreachableException {
-        return last(client).map(SiteSettingsCommand::notes).orElse("");
+    static String targetWarnings(AdminClient client) throws UnreachableException {
+        return fetchLastComparison(client).map(SiteSettingsCommand::formatWarnings).orElse("");
     }
 
-    private static Optional<SiteSettingsAnswer> last(AdminClient client) throws UnreachableException {
+    private static Optional<SiteSettingsAnswer> fetchLastComparison(AdminClient client) throws UnreachableException {
         try {
             return Optional.of(client.call(SiteCalls.settings(false)));
         } catch (RefusedException _) {

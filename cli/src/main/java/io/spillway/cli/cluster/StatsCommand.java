@@ -19,16 +19,16 @@ public final class StatsCommand extends ClientCommand {
 
     @Override
     public Integer call() throws Exception {
-        return answer.show(appliance, ClusterCalls.statistics(range), StatsCommand::text);
+        return answer.show(appliance, ClusterCalls.statistics(range), StatsCommand::formatStatistics);
     }
 
-    private static String text(StatisticsAnswer statistics) {
+    private static String formatStatistics(StatisticsAnswer statistics) {
         TextTable table = new TextTable("UTC", "REQ/S", "5XX/S", "MIB/S", "P99 MS", "LOCAL", "TIERED");
         for (StatisticsAnswer.Point point : statistics.points()) {
-            table.add(point.at().toString().substring(5, 19).replace('T', ' '), decimal(point.reads() + point.writes()),
-                    decimal(point.serverErrors()),
-                    decimal((point.receivedBytes() + point.sentBytes()) / (1 << 20)),
-                    point.p99Seconds() == null ? "-" : decimal(point.p99Seconds() * 1000),
+            table.add(point.at().toString().substring(5, 19).replace('T', ' '), formatDecimal(point.reads() + point.writes()),
+                    formatDecimal(point.serverErrors()),
+                    formatDecimal((point.receivedBytes() + point.sentBytes()) / (1 << 20)),
+                    point.p99Seconds() == null ? "-" : formatDecimal(point.p99Seconds() * 1000),
                     point.localBytes() == null ? "-" : new DataSize(point.localBytes()),
                     point.localBytes() == null
                             ? "-"
@@ -39,11 +39,11 @@ public final class StatsCommand extends ClientCommand {
                 + (cost == null
                         ? ""
                         : "storage in targets: %s since %s, %s by the end of the month%n".formatted(
-                                new Money(cost.soFar(), cost.complete()).text(cost.currency()), cost.since(),
-                                new Money(cost.thisMonth(), cost.complete()).text(cost.currency())));
+                                new Money(cost.soFar(), cost.complete()).format(cost.currency()), cost.since(),
+                                new Money(cost.thisMonth(), cost.complete()).format(cost.currency())));
     }
 
-    private static String decimal(double value) {
+    private static String formatDecimal(double value) {
         return String.format(Locale.ROOT, "%.2f", value);
     }
 }

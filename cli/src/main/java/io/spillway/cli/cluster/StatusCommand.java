@@ -32,9 +32,9 @@ import static io.spillway.cluster.api.text.Plural.count;
                 "%nExamples:", "  spillway status", "  spillway status --data /srv/spillway --json"})
 public final class StatusCommand extends ClientCommand {
     /** The text must fit on one screen; --json prints everything. */
-    private static final int MOST_ACCOUNTS = 5;
-    private static final int MOST_ALARMS = 8;
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
+    private static final int MAX_ACCOUNTS_SHOWN = 5;
+    private static final int MAX_ALARMS_SHOWN = 8;
+    private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
             .withZone(ZoneId.systemDefault());
 
     @Override
@@ -43,23 +43,23 @@ public final class StatusCommand extends ClientCommand {
             String status = client.json(ClusterCalls.status());
             String site = answer.json()
                     ? ""
-                    : site(client.call(SiteCalls.status()));
+                    : formatSiteRole(client.call(SiteCalls.status()));
             answer.print(status, StatusAnswer.class,
-                    known -> text(known, site, client.address()) + new ActivityWatch(client, _ -> true).running());
+                    known -> formatStatus(known, site, client.address()) + new ActivityWatch(client, _ -> true).formatRunning());
         }
         return ExitCode.DONE;
     }
 
     /** Formats the status with the most urgent sections first. */
-    private static String text(StatusAnswer status, String site, URI dashboard) {
+    private static String formatStatus(StatusAnswer status, String site, URI dashboard) {
         return String.join("\n", "spillway %s serves %s from %s%n".formatted(status.version(), status.s3(),
                 status.dataDirectory())
                 + (status.swift() == null ? "" : "Swift clients log in at %s%n".formatted(status.swift())) + site,
-                alarms(status, dashboard) + paused(status), scope(status) + here(status),
-                protection(status) + targets(status));
+                formatAlarms(status, dashboard) + formatPaused(status), namespaceNotice(status) + formatLocalStorage(status),
+                formatProtection(status) + formatTargets(status));
     }
 
-    private static String protection(StatusAnswer status) {
+    private static String formatProtection(StatusAnswer status) {
         StatusAnswer.Protection known = status.protection();
         if (known == null) {
             return "the data at risk if this site is lost is not known yet; see: spillway bucket protection\n\n";
@@ -67,7 +67,7 @@ public final class StatusCommand extends ClientCommand {
         String text = (known.buckets().isEmpty()
                 ? ""
                 : ProtectionCommand.table(known.buckets())
-                        + "as of " + TIME.format(known.checked())
+                        + "as of " + TIME_FORMAT.format(known.checked())
                         + (known.more() == 0
                                 ? ""
                                 : "; for %,d more, see: spillway bucket protection".formatted(known.more()))
@@ -77,41 +77,41 @@ public final class StatusCommand extends ClientCommand {
     }
 
     /** Returns the line with this site's role, which an operator needs first after a disaster. */
-    private static String site(SiteAnswer site) {
-        return site.name() == null ? "" : SiteCommand.text(site, 0).lines().findFirst().orElse("") + "\n";
+    private static String formatSiteRole(SiteAnswer site) {
+        return site.name() == null ? "" : SiteCommand.format(site, 0).lines().findFirst().orElse("") + "\n";
     }
 
-    private static String alarms(StatusAnswer status, URI dashboard) {
+    private static String formatAlarms(StatusAnswer status, URI dashboard) {
         if (status.alarms().isEmpty()) {
             return "no alarms\n";
         }
         StringBuilder text = new StringBuilder();
-        for (Warning alarm : status.alarms().stream().limit(MOST_ALARMS).toList()) {
+        for (Warning alarm : status.alarms().stream().limit(MAX_ALARMS_SHOWN).toList()) {
             text.append(Paragraph.of("ALARM  ", alarm.effect() + " (" + alarm.severity() + ")"));
             text.append(
                     Paragraph.of("       ", alarm.remedy() + ": " + dashboard.resolve(String.valueOf(alarm.link()))));
             text.append(Paragraph.of(" cause ", "%s (since %s, %s)".formatted(alarm.cause(),
-                    TIME.format(alarm.since()), alarm.times() == 1 ? "once" : alarm.times() + " times")));
+                    TIME_FORMAT.format(alarm.since()), alarm.times() == 1 ? "once" : alarm.times() + " times")));
         }
-        int more = status.alarms().size() - MOST_ALARMS;
+        int more = status.alarms().size() - MAX_ALARMS_SHOWN;
         return text + (more > 0 ? "and " + more + " more alarms; --json lists all\n" : "");
     }
 
-    private static String paused(StatusAnswer status) {
+    private static String formatPaused(StatusAnswer status) {
         return status.paused().stream().map(paused -> Paragraph.of(
                 "paused since %s: %s. It moves and expires nothing; resume it with: spillway policy resume"
-                        .formatted(TIME.format(paused.since()), paused.what())))
+                        .formatted(TIME_FORMAT.format(paused.since()), paused.what())))
                 .collect(Collectors.joining());
     }
 
-    private static String scope(StatusAnswer status) {
+    private static String namespaceNotice(StatusAnswer status) {
         return status.namespace() == null
                 ? ""
                 : Paragraph.of("Objects, accounts and targets are those of namespace "
                         + status.namespace() + ". For the others, see: spillway namespace list");
     }
 
-    private static String here(StatusAnswer status) {
+    private static String formatLocalStorage(StatusAnswer status) {
         long old = status.accounts().stream().mapToLong(Account::noncurrent).sum();
         long objects = status.accounts().stream().mapToLong(Account::objects).sum() - old;
         long bytes = status.accounts().stream().mapToLong(Account::bytes).sum();
@@ -128,7 +128,7 @@ public final class StatusCommand extends ClientCommand {
         }
         TextTable accounts = new TextTable("ACCOUNT", "BUCKETS", "OBJECTS", "BYTES");
         List<Account> largest = status.accounts().stream().sorted(Comparator.comparingLong(Account::bytes).reversed())
-                .limit(MOST_ACCOUNTS).toList();
+                .limit(MAX_ACCOUNTS_SHOWN).toList();
         for (Account account : largest) {
             accounts.add(account.account(), account.containers(), account.objects() - account.noncurrent(),
                     new DataSize(account.bytes()));
@@ -138,7 +138,7 @@ public final class StatusCommand extends ClientCommand {
                 .append(more > 0 ? "and " + more + " smaller accounts\n" : "").toString();
     }
 
-    private static String targets(StatusAnswer status) {
+    private static String formatTargets(StatusAnswer status) {
         if (status.targets().isEmpty()) {
             return "no targets yet; add one with: spillway target add\n";
         }
@@ -151,15 +151,15 @@ public final class StatusCommand extends ClientCommand {
         TextTable backups = new TextTable("TARGET", "OWNER", "LAST BACKUP", "NEXT BACKUP");
         for (Target target : status.targets()) {
             backups.add(target.target(), target.owner(),
-                    target.lastBackup() == null ? "none yet" : TIME.format(target.lastBackup()),
-                    target.state().equals("read only") ? "not from here" : TIME.format(target.nextBackup()));
+                    target.lastBackup() == null ? "none yet" : TIME_FORMAT.format(target.lastBackup()),
+                    target.state().equals("read only") ? "not from here" : TIME_FORMAT.format(target.nextBackup()));
         }
         StringBuilder text = new StringBuilder(table.toString());
         text.append('\n').append(backups);
         for (Target target : status.targets()) {
             if (target.lastRestoreCheck() != null) {
                 text.append(Paragraph.of("%s last passed the restore check at %s".formatted(target.target(),
-                        TIME.format(target.lastRestoreCheck()))));
+                        TIME_FORMAT.format(target.lastRestoreCheck()))));
             }
         }
         if (status.counted() == null) {
@@ -168,7 +168,7 @@ public final class StatusCommand extends ClientCommand {
         for (Target target : status.targets()) {
             if (target.waiting() > 0) {
                 text.append(Paragraph.of("%s to be moved to %s: %s".formatted(count(target.waiting(), "object"),
-                        target.target(), waiting(status, target))));
+                        target.target(), waitReason(status, target))));
             }
             if (target.releasing() > 0) {
                 text.append(Paragraph.of("%s in %s and still here too, until tier.release-grace is over"
@@ -198,7 +198,7 @@ public final class StatusCommand extends ClientCommand {
         return text.toString();
     }
 
-    private static String waiting(StatusAnswer status, Target target) {
+    private static String waitReason(StatusAnswer status, Target target) {
         boolean alarm = status.alarms().stream().map(Warning::subject).filter(subject -> subject.startsWith("target "))
                 // The alarm subject of a mirrored pair names both targets.
                 .anyMatch(subject -> List.of(subject.substring(7).split("\\+")).contains(target.target()));
@@ -209,10 +209,10 @@ public final class StatusCommand extends ClientCommand {
             return "the target " + target.state();
         }
         if (target.restsUntil() == null && target.windowOpens() != null) {
-            return "a policy's window is closed, and its moves wait until " + TIME.format(target.windowOpens());
+            return "a policy's window is closed, and its moves wait until " + TIME_FORMAT.format(target.windowOpens());
         }
         return target.restsUntil() == null
                 ? "they are queued"
-                : "its budget is used up, and resets at " + TIME.format(target.restsUntil());
+                : "its budget is used up, and resets at " + TIME_FORMAT.format(target.restsUntil());
     }
 }

@@ -19,7 +19,7 @@ public final class UpgradeCommand extends ConsoleCommand {
     @Command(name = "status", description = "Shows the active format level, and the level that each node supports.", footer = {
             "%nExample:", "  spillway cluster upgrade status"})
     int status(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, ClusterCalls.upgradeStatus(), UpgradeCommand::text);
+        return answer.show(appliance, ClusterCalls.upgradeStatus(), UpgradeCommand::formatStatus);
     }
 
     @Command(name = "finish", description = {"Raises the format level to that of this release, on all nodes.",
@@ -54,7 +54,7 @@ public final class UpgradeCommand extends ConsoleCommand {
                         + ". Earlier releases can then neither open the data nor restore new backups.";
     }
 
-    private static String text(UpgradeAnswer upgrade) {
+    private static String formatStatus(UpgradeAnswer upgrade) {
         TextTable table = new TextTable("NODE", "ADDRESS", "SUPPORTS");
         upgrade.nodes().forEach(node -> table.add(node.node(), node.address().isEmpty() ? "-" : node.address(),
                 node.supports() == null ? "no answer" : "level " + node.supports()));

@@ -21,12 +21,12 @@ import picocli.CommandLine.Parameters;
         "  spillway volume list", "  spillway volume drain 0b1c7f0e"})
 public final class VolumeCommand extends ServiceVerbs {
     @Override
-    String noun() {
+    String commandName() {
         return "volume";
     }
 
     @Override
-    Stream<String> others(ServicesAnswer services) {
+    Stream<String> idsOfOtherKind(ServicesAnswer services) {
         return services.nodes().stream().map(NodeService::node);
     }
 
@@ -36,12 +36,12 @@ public final class VolumeCommand extends ServiceVerbs {
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             ServicesAnswer services = client.call(ClusterCalls.services());
-            answer.print(AdminClient.write(services.volumes()), () -> text(services));
+            answer.print(AdminClient.write(services.volumes()), () -> formatVolumes(services));
         }
         return ExitCode.DONE;
     }
 
-    public static String text(ServicesAnswer services) {
+    public static String formatVolumes(ServicesAnswer services) {
         TextTable volumes = new TextTable("VOLUME", "WRITE", "READ", "SLOTS", "CHUNKS", "PATH AND REASON");
         for (VolumeService volume : services.volumes()) {
             volumes.add(volume.volume(), volume.writing(), volume.reading(),
@@ -55,7 +55,7 @@ public final class VolumeCommand extends ServiceVerbs {
     @Command(description = {"Declares a volume permanently lost, and starts rebuilding its replicas.",
             "Data stored only on that volume is lost. Asks for confirmation."}, footer = {"%nExample:",
                     "  spillway volume abandon 0b1c7f0e"})
-    int abandon(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin Confirmation confirmation,
+    int abandon(@Parameters(paramLabel = "ID", description = ID_HELP) String id, @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance) throws Exception {
         return declareLost(id, confirmation, appliance);
     }

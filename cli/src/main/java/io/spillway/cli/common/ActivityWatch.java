@@ -21,22 +21,22 @@ import io.spillway.cli.text.Paragraph;
  * afterwards.
  */
 public final class ActivityWatch {
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm z")
+    private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm z")
             .withZone(ZoneId.systemDefault());
-    private static final Duration EVERY = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    private final Waiting.Question<ActivityAnswer[]> activity;
-    private final Predicate<ActivityAnswer> wanted;
+    private final Waiting.Poll<ActivityAnswer[]> activity;
+    private final Predicate<ActivityAnswer> filter;
     private List<ActivityAnswer> running = List.of();
-    private long asked = System.nanoTime();
+    private long lastPollNanos = System.nanoTime();
 
-    public ActivityWatch(AdminClient client, Predicate<ActivityAnswer> wanted) {
-        this(() -> client.call(TransferCalls.activity()), wanted);
+    public ActivityWatch(AdminClient client, Predicate<ActivityAnswer> filter) {
+        this(() -> client.call(TransferCalls.activity()), filter);
     }
 
-    public ActivityWatch(Waiting.Question<ActivityAnswer[]> activity, Predicate<ActivityAnswer> wanted) {
+    public ActivityWatch(Waiting.Poll<ActivityAnswer[]> activity, Predicate<ActivityAnswer> filter) {
         this.activity = activity;
-        this.wanted = wanted;
+        this.filter = filter;
     }
 
     /**
@@ -44,43 +44,43 @@ public final class ActivityWatch {
      * stall stays visible.
      */
     public String progress() {
-        if (System.nanoTime() - asked >= EVERY.toNanos()) {
-            running = ask().filter(ActivityAnswer::running).toList();
-            asked = System.nanoTime();
+        if (System.nanoTime() - lastPollNanos >= POLL_INTERVAL.toNanos()) {
+            running = fetchActivities().filter(ActivityAnswer::running).toList();
+            lastPollNanos = System.nanoTime();
         }
         return running.stream().filter(one -> one.bytesPerSecond() > 0 || "clients".equals(one.limitedBy()))
                 .map(one -> "\n" + one.progress()).collect(Collectors.joining());
     }
 
     /** Returns the remaining time as of the last {@link #progress}, or zero if it is unknown. */
-    public Duration left() {
+    public Duration remainingTime() {
         return Duration.ofSeconds(
                 running.stream().mapToLong(one -> Objects.requireNonNullElse(one.secondsLeft(), 0L)).max().orElse(0));
     }
 
     public String summary() {
-        return ask().filter(one -> one.bytes() > 0).map(one -> Paragraph.of(one.summary()))
+        return fetchActivities().filter(one -> one.bytes() > 0).map(one -> Paragraph.of(one.summary()))
                 .collect(Collectors.joining());
     }
 
     /** Describes the running transfers, for commands that do not wait. */
-    public String running() {
-        return ask().filter(ActivityAnswer::running).map(ActivityWatch::text).collect(Collectors.joining());
+    public String formatRunning() {
+        return fetchActivities().filter(ActivityAnswer::running).map(ActivityWatch::formatActivity).collect(Collectors.joining());
     }
 
-    private Stream<ActivityAnswer> ask() {
+    private Stream<ActivityAnswer> fetchActivities() {
         try {
-            return Stream.of(activity.ask()).filter(wanted);
+            return Stream.of(activity.fetch()).filter(filter);
         } catch (UnreachableException | RefusedException _) {
             // An earlier release has no such route. Other failures show in the command's own requests.
             return Stream.empty();
         }
     }
 
-    public static String text(ActivityAnswer one) {
+    public static String formatActivity(ActivityAnswer one) {
         return one.running() || one.waiting()
                 ? one.title() + "\n" + Paragraph.of("  ", one.progress())
-                : one.title() + ", last active " + TIME.format(one.updated()) + "\n"
+                : one.title() + ", last active " + TIME_FORMAT.format(one.updated()) + "\n"
                         + Paragraph.of("  ", one.summary());
     }
 }

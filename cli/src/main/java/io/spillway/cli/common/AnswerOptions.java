@@ -29,15 +29,15 @@ public final class AnswerOptions {
     /**
      * Prints a notice before the result. With --json it goes to standard error, so that the output stays one document.
      */
-    public void preface(String text) {
+    public void printNotice(String text) {
         PrintWriter stream = json ? spec.commandLine().getErr() : spec.commandLine().getOut();
-        stream.println(Paragraph.fitted(text));
+        stream.println(Paragraph.wrapLongLines(text));
         stream.flush();
     }
 
     /** Prints the JSON response unchanged with --json, and the supplied text otherwise. */
     public void print(String answer, Supplier<String> text) {
-        spec.commandLine().getOut().append(json ? answer + "\n" : Paragraph.fitted(text.get())).flush();
+        spec.commandLine().getOut().append(json ? answer + "\n" : Paragraph.wrapLongLines(text.get())).flush();
     }
 
     /** Prints the JSON response unchanged with --json, and otherwise parses and formats it. */

@@ -99,7 +99,7 @@ public final class ApplianceOptions {
             return address;
         }
         return RunFile.read(data).map(RunFile::admin).orElseThrow(() -> new UnreachableException(
-                DataDirectory.claimant(data)
+                DataDirectory.lockHolder(data)
                         .map(process -> "the node on " + data + " (process " + process
                                 + ") is starting or waiting for its peers; its log shows why. If most nodes are permanently lost, stop it and run: spillway cluster recover")
                         .orElseGet(() -> "no appliance runs on the data directory " + data

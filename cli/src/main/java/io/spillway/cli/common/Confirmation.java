@@ -22,22 +22,22 @@ public final class Confirmation {
         if (yes) {
             return;
         }
-        String answer = ask(consequences, "Continue? [y/N] ");
+        String answer = prompt(consequences, "Continue? [y/N] ");
         if (!answer.equalsIgnoreCase("y") && !answer.equalsIgnoreCase("yes")) {
             throw new RefusedException("nothing was done");
         }
     }
 
     /** Asks a question that may be declined. Without a terminal the answer is no. */
-    public static boolean agrees(String consequences, String question) {
+    public static boolean askYesNo(String consequences, String question) {
         try {
-            return ask(consequences, question).matches("(?i)y|yes");
+            return prompt(consequences, question).matches("(?i)y|yes");
         } catch (RefusedException _) {
             return false;
         }
     }
 
-    public static boolean canAsk() {
+    public static boolean hasTerminal() {
         return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     }
 
@@ -49,16 +49,16 @@ public final class Confirmation {
     /** Asks for confirmation, and then requires the user to type a word. */
     public void requireWord(String consequences, String word) throws RefusedException {
         require(consequences);
-        if (!yes && !ask("This cannot be undone.", "Type " + word + " to confirm: ").equals(word)) {
+        if (!yes && !prompt("This cannot be undone.", "Type " + word + " to confirm: ").equals(word)) {
             throw new RefusedException("nothing was done");
         }
     }
 
-    private static String ask(String consequences, String question) throws RefusedException {
+    private static String prompt(String consequences, String question) throws RefusedException {
         Console console = Optional.ofNullable(System.console()).filter(Console::isTerminal).orElseThrow(
                 () -> new RefusedException(consequences
                         + "\nNothing was done: there is no terminal to ask on. Add --yes if you want that."));
-        String answer = console.readLine("%s%n%s", Paragraph.fitted(consequences), question);
+        String answer = console.readLine("%s%n%s", Paragraph.wrapLongLines(consequences), question);
         return answer == null ? "" : answer.strip();
     }
 }

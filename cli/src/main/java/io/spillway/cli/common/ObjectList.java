@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Prints a list of objects page by page, since there may be millions.
  *
- * @param text formats an object's line
+ * @param formatter formats an object's line
  * @param bytes returns an object's size
- * @param none the message for an empty list
- * @param sum the label of the totals line
+ * @param emptyMessage the message for an empty list
+ * @param totalLabel the label of the totals line
  */
-public record ObjectList<T>(Function<T, String> text, ToLongFunction<T> bytes, String none, String sum) {
+public record ObjectList<T>(Function<T, String> formatter, ToLongFunction<T> bytes, String emptyMessage, String totalLabel) {
     /**
      * One page of objects.
      *
@@ -28,12 +28,12 @@ public record ObjectList<T>(Function<T, String> text, ToLongFunction<T> bytes, S
     public record Page<T>(List<T> objects, @Nullable String next) {}
 
     /** Fetches a page from the appliance. */
-    public interface Pages<T> {
+    public interface PageSource<T> {
         Page<T> get(Map<String, String> query) throws Exception;
     }
 
     /** Prints all pages and returns the number of objects. */
-    public long print(PrintWriter out, AnswerOptions answer, Map<String, String> query, Pages<T> pages)
+    public long print(PrintWriter out, AnswerOptions answer, Map<String, String> query, PageSource<T> pages)
             throws Exception {
         long objects = 0;
         long size = 0;
@@ -44,7 +44,7 @@ public record ObjectList<T>(Function<T, String> text, ToLongFunction<T> bytes, S
             for (T object : page.objects) {
                 out.print(answer.json()
                         ? (objects == 0 ? "[" : ",\n") + AdminClient.write(object)
-                        : text.apply(object));
+                        : formatter.apply(object));
                 objects++;
                 size += bytes.applyAsLong(object);
             }
@@ -57,8 +57,8 @@ public record ObjectList<T>(Function<T, String> text, ToLongFunction<T> bytes, S
             out.print(objects == 0 ? "[]\n" : "]\n");
         } else {
             out.print(objects == 0
-                    ? none + "\n"
-                    : "%n%s: %,d, with %s%n".formatted(sum, objects, new DataSize(size)));
+                    ? emptyMessage + "\n"
+                    : "%n%s: %,d, with %s%n".formatted(totalLabel, objects, new DataSize(size)));
         }
         out.flush();
         return objects;

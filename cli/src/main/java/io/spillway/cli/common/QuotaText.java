@@ -14,7 +14,7 @@ public final class QuotaText {
     private QuotaText() {}
 
     /** Returns the given limits. Sizes are converted to bytes, and keywords are left for the appliance to interpret. */
-    public static Map<String, String> limits(CommandSpec spec, @Nullable String objects, @Nullable String bytes) {
+    public static Map<String, String> parseLimits(CommandSpec spec, @Nullable String objects, @Nullable String bytes) {
         Map<String, String> limits = new HashMap<>();
         if (objects != null) {
             limits.put("objects", objects);
@@ -29,11 +29,11 @@ public final class QuotaText {
         return limits;
     }
 
-    public static String count(Share share) {
+    public static String formatCount(Share share) {
         return share.has() + (share.may() == null ? "" : " / " + share.may());
     }
 
-    public static String size(Share share) {
+    public static String formatSize(Share share) {
         return new DataSize(share.has()) + (share.may() == null ? "" : " / " + new DataSize(share.may()));
     }
 }

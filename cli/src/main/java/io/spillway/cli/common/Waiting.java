@@ -32,51 +32,51 @@ public final class Waiting {
     @Option(names = "--limit", hidden = true, converter = DurationConverter.class)
     private Optional<Duration> oldSpelling = Optional.empty();
 
-    public boolean wanted() {
+    public boolean isRequested() {
         return wanted;
     }
 
     /** Returns the timeout as text, such as 30m. */
-    public String limit() {
-        return DurationText.written(oldSpelling.orElse(limit));
+    public String timeoutText() {
+        return DurationText.format(oldSpelling.orElse(limit));
     }
 
     /** Returns the deadline on the {@link System#nanoTime} clock. */
-    public long end() {
+    public long deadlineNanos() {
         return System.nanoTime() + oldSpelling.orElse(limit).toNanos();
     }
 
     /** Fetches the current state of background work. */
-    public interface Question<T> {
-        T ask() throws UnreachableException, RefusedException;
+    public interface Poll<T> {
+        T fetch() throws UnreachableException, RefusedException;
     }
 
     /** Polls and shows progress until the work finishes or the deadline passes. Returns the last state. */
-    public static <T> T until(Predicate<T> over, long end, T first, Question<T> next, Function<T, String> howFar,
+    public static <T> T until(Predicate<T> isDone, long deadlineNanos, T first, Poll<T> next, Function<T, String> progressText,
             PrintWriter err) throws UnreachableException, RefusedException, InterruptedException {
-        return until(over, end, first, next, howFar, new ActivityWatch(() -> new ActivityAnswer[0], _ -> true), err);
+        return until(isDone, deadlineNanos, first, next, progressText, new ActivityWatch(() -> new ActivityAnswer[0], _ -> true), err);
     }
 
     /** Waits for work that moves bytes, and also shows how fast they move. */
-    public static <T> T until(Predicate<T> over, long end, T first, Question<T> next, Function<T, String> howFar,
+    public static <T> T until(Predicate<T> isDone, long deadlineNanos, T first, Poll<T> next, Function<T, String> progressText,
             ActivityWatch watch, PrintWriter err) throws UnreachableException, RefusedException, InterruptedException {
-        T heard = first;
+        T latest = first;
         long begun = System.nanoTime();
         long asked = begun;
         try (Progress progress = new Progress(err)) {
-            while (!over.test(heard) && System.nanoTime() - end < 0) {
-                progress.say(howFar.apply(heard) + watch.progress());
+            while (!isDone.test(latest) && System.nanoTime() - deadlineNanos < 0) {
+                progress.update(progressText.apply(latest) + watch.progress());
                 TimeUnit.NANOSECONDS.sleep(
-                        asked + interval(Duration.ofNanos(asked - begun), watch.left()).toNanos() - System.nanoTime());
+                        asked + pollInterval(Duration.ofNanos(asked - begun), watch.remainingTime()).toNanos() - System.nanoTime());
                 asked = System.nanoTime();
-                heard = next.ask();
+                latest = next.fetch();
             }
         }
-        return heard;
+        return latest;
     }
 
     /** Returns the delay between polls. Completion is noticed within 100 ms, or a hundredth of the time waited. */
-    public static Duration interval(Duration waited, Duration left) {
+    public static Duration pollInterval(Duration waited, Duration left) {
         long early = Math.min(waited.toMillis() / 4, USUAL_POLL_MILLIS);
         return Duration.ofMillis(Math.clamp(Math.max(early, Math.max(waited.toMillis() / 100, left.toMillis() / 20)),
                 MIN_POLL_MILLIS, MAX_POLL_MILLIS));
@@ -87,7 +87,7 @@ public final class Waiting {
         @Override
         public Duration convert(String text) {
             return DurationText.parse(text).orElseThrow(
-                    () -> new TypeConversionException("\"" + text + "\" is not a duration; " + DurationText.REMEDY));
+                    () -> new TypeConversionException("\"" + text + "\" is not a duration; " + DurationText.SYNTAX_HINT));
         }
     }
 }

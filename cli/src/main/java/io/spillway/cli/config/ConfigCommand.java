@@ -61,7 +61,7 @@ public final class ConfigCommand extends ConsoleCommand {
         try (AdminClient client = connect(appliance)) {
             Differences found = new ConfigPlan(client, new ResourceFolder(path), prune,
                     err()).differences();
-            out().print(answer.json() ? AdminClient.write(found) + "\n" : ConfigText.of(found));
+            out().print(answer.json() ? AdminClient.write(found) + "\n" : ConfigText.format(found));
             out().flush();
             return found.matches() ? ExitCode.DONE : ExitCode.PARTLY;
         }
@@ -79,7 +79,7 @@ public final class ConfigCommand extends ConsoleCommand {
         try (AdminClient client = connect(appliance)) {
             var plan = new ConfigPlan(client, new ResourceFolder(path), prune, err);
             Differences found = plan.differences();
-            log.append(ConfigText.of(found)).flush();
+            log.append(ConfigText.format(found)).flush();
             if (found.steps() > 0) {
                 confirmation.require("This applies " + Plural.count(found.steps(), "change") + ".");
                 plan.apply(confirmation, log);

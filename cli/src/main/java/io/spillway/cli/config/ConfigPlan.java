@@ -58,7 +58,7 @@ final class ConfigPlan {
                 (prune && resource.removal() == null ? removed : kept).add(resource);
             }
         }
-        List<String> problems = new ArrayList<>(PolicyChanges.overlaps(files));
+        List<String> problems = new ArrayList<>(PolicyChanges.findOverlaps(files));
         for (ResourceFile file : files) {
             try {
                 check(new Step(file, file.resolveSecrets(folder.root(), System.getenv())));
@@ -84,7 +84,7 @@ final class ConfigPlan {
     private void check(Step step) throws UnreachableException, RefusedException {
         ResourceChange change = client.call(ResourceCalls.check(request(step)));
         if (change.problem() != null) {
-            throw new RefusedException(step.file.locate(change.problem()));
+            throw new RefusedException(step.file.formatProblem(change.problem()));
         }
         step.file.secrets().forEach((key, reference) -> {
             if (!step.secrets.containsKey(key)) {
@@ -151,9 +151,9 @@ final class ConfigPlan {
         int done = 0;
         String subject = "";
         try {
-            for (Step step : steps.keySet().stream().sorted(Comparator.comparing(this::expires)).toList()) {
+            for (Step step : steps.keySet().stream().sorted(Comparator.comparing(this::setsExpiration)).toList()) {
                 subject = step.file.path().toString();
-                requireAsShown(step);
+                requireUnchangedSincePreview(step);
                 List<String> notes = List.of();
                 if (step.file.type() == ResourceType.POLICY) {
                     policies.apply(step.file.name(), step.file.settings().get(ResourceType.POLICY_TEXT), confirmation,
@@ -163,7 +163,7 @@ final class ConfigPlan {
                 }
                 pending.remove(step.file.id());
                 done++;
-                log.append("applied " + step.file.type() + " " + step.file.name() + "\n" + ConfigText.notes(notes))
+                log.append("applied " + step.file.type() + " " + step.file.name() + "\n" + ConfigText.formatNotes(notes))
                         .flush();
             }
             for (DeclaredResource resource : removed.reversed()) {
@@ -180,12 +180,12 @@ final class ConfigPlan {
     }
 
     /** Lifecycle rules that delete come last, after the policies whose holds limit them. */
-    private boolean expires(Step step) {
+    private boolean setsExpiration(Step step) {
         return steps.getOrDefault(step, List.of()).stream().anyMatch(
                 change -> change.key().equals("lifecycle") && String.valueOf(change.after()).contains("Expiration>"));
     }
 
-    private void requireAsShown(Step step) throws UnreachableException, RefusedException {
+    private void requireUnchangedSincePreview(Step step) throws UnreachableException, RefusedException {
         ResourceChange now = client.call(ResourceCalls.check(request(step)));
         if (now.problem() != null) {
             throw new RefusedException(now.problem().message());

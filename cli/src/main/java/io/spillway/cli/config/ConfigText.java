@@ -17,19 +17,19 @@ final class ConfigText {
 
     private ConfigText() {}
 
-    static String of(Differences found) {
+    static String format(Differences found) {
         StringBuilder text = new StringBuilder();
         for (ResourceChange change : found.changes()) {
             text.append("%s %s %s%n".formatted(change.created() ? "+" : change.changes() ? "~" : "?", change.kind(),
                     change.name()));
-            change.settings().forEach(setting -> text.append(setting(setting).indent(INDENT.length())));
+            change.settings().forEach(setting -> text.append(formatSetting(setting).indent(INDENT.length())));
             change.undeclared()
                     .forEach(key -> text
                             .append(INDENT + "? " + key + " is not in the file, and STAYS without --prune\n"));
-            text.append(notes(change.notes())).append(effect(found, change.kind(), change.name())).append('\n');
+            text.append(formatNotes(change.notes())).append(formatPolicyEffect(found, change.kind(), change.name())).append('\n');
         }
         found.removed().forEach(one -> text
-                .append("- %s %s%n%s%n".formatted(one.kind(), one.name(), effect(found, one.kind(), one.name()))));
+                .append("- %s %s%n%s%n".formatted(one.kind(), one.name(), formatPolicyEffect(found, one.kind(), one.name()))));
         found.kept().forEach(
                 one -> text.append(Paragraph.of("? %s %s is not in the folder; describe it, or remove it with %s"
                         .formatted(one.kind(), one.name(), Objects.requireNonNullElse(one.removal(), "--prune")))));
@@ -45,28 +45,28 @@ final class ConfigText {
                         found.steps() - added - found.removed().size(), found.removed().size()));
     }
 
-    static String notes(List<String> notes) {
+    static String formatNotes(List<String> notes) {
         return notes.stream().map(note -> Paragraph.of(INDENT, note)).collect(Collectors.joining());
     }
 
-    private static String effect(Differences found, String kind, String name) {
+    private static String formatPolicyEffect(Differences found, String kind, String name) {
         return kind.equals("policy")
-                ? Paragraph.fitted(found.effects().getOrDefault(name, "").indent(INDENT.length()))
+                ? Paragraph.wrapLongLines(found.effects().getOrDefault(name, "").indent(INDENT.length()))
                 : "";
     }
 
-    private static String setting(SettingChange change) {
+    private static String formatSetting(SettingChange change) {
         String before = Objects.requireNonNullElse(change.before(), "");
         String after = Objects.requireNonNullElse(change.after(), "");
         String head = (before.isEmpty() ? "+ " : after.isEmpty() ? "- " : "~ ") + change.key() + ":";
         if ((before + after).contains("\n")) {
-            return head + "\n" + lines(before.lines().toList(), after.lines().toList()).indent(INDENT.length());
+            return head + "\n" + diffLines(before.lines().toList(), after.lines().toList()).indent(INDENT.length());
         }
         return head + " " + before + (before.isEmpty() || after.isEmpty() ? "" : " -> ") + after;
     }
 
     /** Returns one diff hunk, from the first line that differs to the last. */
-    private static String lines(List<String> before, List<String> after) {
+    private static String diffLines(List<String> before, List<String> after) {
         int shorter = Math.min(before.size(), after.size());
         int head = 0;
         while (head < shorter && before.get(head).equals(after.get(head))) {

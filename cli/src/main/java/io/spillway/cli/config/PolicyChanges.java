@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class PolicyChanges {
     private final AdminClient appliance;
     private final PrintWriter err;
-    private final Map<String, PlanAnswer> shown = new HashMap<>();
+    private final Map<String, PlanAnswer> previewedPlans = new HashMap<>();
 
     PolicyChanges(AdminClient appliance, PrintWriter err) {
         this.appliance = appliance;
@@ -41,7 +41,7 @@ final class PolicyChanges {
     }
 
     /** The appliance compares each policy only with those in force, so new ones are compared here. */
-    static List<String> overlaps(List<ResourceFile> files) {
+    static List<String> findOverlaps(List<ResourceFile> files) {
         List<String> problems = new ArrayList<>();
         Map<Path, Policy> earlier = new TreeMap<>();
         for (ResourceFile file : files) {
@@ -68,9 +68,9 @@ final class PolicyChanges {
             return "Its targets do not exist yet, so apply shows its plan and bill later.\n";
         }
         PlanAnswer plan = plan(client, name, text.after());
-        shown.put(name, plan);
-        return PolicyPlanCommand.text(plan, List.of())
-                + bill(client, "Before", text.before()) + bill(client, "After", text.after());
+        previewedPlans.put(name, plan);
+        return PolicyPlanCommand.formatPlan(plan, List.of())
+                + estimateCost(client, "Before", text.before()) + estimateCost(client, "After", text.after());
     }
 
     private static boolean isPlannable(AdminClient client, String text) throws UnreachableException, RefusedException {
@@ -84,9 +84,9 @@ final class PolicyChanges {
             throws UnreachableException, RefusedException, InterruptedException {
         AdminClient client = appliance.in(NamespaceName.of(name));
         PlanAnswer plan = plan(client, name, text);
-        PlanAnswer seen = shown.get(name);
+        PlanAnswer seen = previewedPlans.get(name);
         if (seen == null || !Objects.equals(seen.version(), plan.version()) || !buckets(seen).equals(buckets(plan))) {
-            log.append(Paragraph.fitted(PolicyPlanCommand.text(plan, List.of()) + bill(client, "After", text))).flush();
+            log.append(Paragraph.wrapLongLines(PolicyPlanCommand.formatPlan(plan, List.of()) + estimateCost(client, "After", text))).flush();
             confirmation.require("Policy " + name + (text == null ? " will be removed." : " will take effect."));
         }
         if (plan.irreversible().isPresent()) {
@@ -101,10 +101,10 @@ final class PolicyChanges {
 
     private PlanAnswer plan(AdminClient client, String name, @Nullable String text)
             throws UnreachableException, RefusedException, InterruptedException {
-        return PolicyPlanCommand.complete(client, text == null ? Map.of("remove", name) : Map.of("text", text), err);
+        return PolicyPlanCommand.planAndWait(client, text == null ? Map.of("remove", name) : Map.of("text", text), err);
     }
 
-    private String bill(AdminClient client, String when, @Nullable String text)
+    private String estimateCost(AdminClient client, String when, @Nullable String text)
             throws UnreachableException, InterruptedException {
         if (text == null) {
             return "";

@@ -16,7 +16,7 @@ import io.spillway.admin.ResourceType;
 import io.spillway.admin.ResourcesAnswer.DeclaredResource;
 import io.spillway.admin.ResourcesAnswer.SettingProblem;
 import io.spillway.cli.tiering.PolicyCommand;
-import io.spillway.policy.yaml.OddCharacters;
+import io.spillway.policy.yaml.LookalikeCharacters;
 import io.spillway.policy.yaml.Yaml;
 import io.spillway.policy.yaml.YamlReader;
 import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
@@ -47,7 +47,7 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
         }
         try {
             if (!text.contains(VERSION_KEY) || !(YamlReader.read(text) instanceof Yaml.Mapping root)) {
-                throw file.fault(1, "begin the file with \"" + HEADER.strip()
+                throw file.errorAt(1, "begin the file with \"" + HEADER.strip()
                         + "\", then write a line \"key: value\" for each setting");
             }
             for (Yaml.Entry entry : root.entries()) {
@@ -55,11 +55,11 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
             }
         } catch (MalformedYamlException e) {
             // The error omits the line itself, which may hold a secret.
-            throw file.fault(e.position().line(), (e.getMessage() + "; " + e.remedy())
+            throw file.errorAt(e.position().line(), (e.getMessage() + "; " + e.remedy())
                     .replace("policies", "these files").replace("one policy", "one " + type));
         }
         if (!HEADER.equals(VERSION_KEY + ": " + file.settings.remove(VERSION_KEY) + "\n")) {
-            throw file.fault(file.lines.getOrDefault(VERSION_KEY, 1), "write \"" + HEADER.strip() + "\"");
+            throw file.errorAt(file.lines.getOrDefault(VERSION_KEY, 1), "write \"" + HEADER.strip() + "\"");
         }
         return file;
     }
@@ -77,7 +77,7 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
             }
             case Yaml.Mapping(_, List<Yaml.Entry> parts) -> {
                 if (parts.size() != 1 || !parts.getFirst().key().matches("env|file")) {
-                    throw fault(entry.at().line(), entry.key()
+                    throw errorAt(entry.at().line(), entry.key()
                             + ": write a text, an XML or JSON document below \"|\","
                             + " or for a secret { env: VARIABLE } or { file: PATH }");
                 }
@@ -86,7 +86,7 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
                 if (reference.source.equals("env")
                         ? !reference.name.matches("[A-Za-z_]\\w*")
                         : reference.name.matches("(?s).*(://|\n).*")) {
-                    throw fault(entry.at().line(),
+                    throw errorAt(entry.at().line(),
                             entry.key() + ": write the name of a variable or the path of a file, not its content");
                 }
                 secrets.put(entry.key(), reference);
@@ -96,12 +96,12 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
 
     private String scalar(Yaml.Entry entry, Yaml node) throws RefusedException {
         if (!(node instanceof Yaml.Scalar scalar) || scalar.empty()) {
-            throw fault(entry.at().line(),
+            throw errorAt(entry.at().line(),
                     entry.key() + ": this is " + node.kind() + "; write a value, or leave the key out");
         }
-        Optional<String> odd = OddCharacters.around(entry.key()).or(() -> OddCharacters.around(scalar.text().strip()));
+        Optional<String> odd = LookalikeCharacters.findAtEnds(entry.key()).or(() -> LookalikeCharacters.findAtEnds(scalar.text().strip()));
         if (odd.isPresent()) {
-            throw fault(entry.at().line(), "the line has " + odd.get());
+            throw errorAt(entry.at().line(), "the line has " + odd.get());
         }
         return scalar.text();
     }
@@ -120,14 +120,14 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
                     values.put(secret.getKey(), environment.getOrDefault(at.name, ""));
                 }
             } catch (RefusedException | InvalidPathException e) {
-                throw fault(lines.getOrDefault(secret.getKey(), 1), String.valueOf(e.getMessage()));
+                throw errorAt(lines.getOrDefault(secret.getKey(), 1), String.valueOf(e.getMessage()));
             }
         }
         return values;
     }
 
     /** Formats the problem with its file and line number. */
-    public String locate(SettingProblem problem) {
+    public String formatProblem(SettingProblem problem) {
         return path + ":" + lines.getOrDefault(problem.key(), Math.max(1, problem.line())) + ": "
                 + (problem.key().isEmpty() ? "" : problem.key() + ": ") + problem.message();
     }
@@ -136,8 +136,8 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
         return type + "/" + name;
     }
 
-    private RefusedException fault(int line, String message) {
-        return new RefusedException(locate(new SettingProblem("", line, message)));
+    private RefusedException errorAt(int line, String message) {
+        return new RefusedException(formatProblem(new SettingProblem("", line, message)));
     }
 
     /** The file's text. Each secret without a known reference gets a variable of its own. */
@@ -149,16 +149,16 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
         resource.settings().entrySet().stream()
                 .sorted(Comparator.comparing((Map.Entry<String, String> setting) -> setting.getValue().contains("\n"))
                         .thenComparing(setting -> !setting.getKey().equals("type")).thenComparing(Map.Entry::getKey))
-                .forEach(setting -> text.append(line(setting.getKey(), setting.getValue())));
+                .forEach(setting -> text.append(formatEntry(setting.getKey(), setting.getValue())));
         for (String key : resource.secrets()) {
-            Reference at = known.getOrDefault(key, new Reference("env", variable(resource, key)));
-            text.append(key).append(":\n  ").append(line(at.source, at.name));
+            Reference at = known.getOrDefault(key, new Reference("env", variableName(resource, key)));
+            text.append(key).append(":\n  ").append(formatEntry(at.source, at.name));
         }
         return text.toString();
     }
 
     /** Names that differ only in case or punctuation must not share a variable. */
-    private static String variable(DeclaredResource resource, String key) {
+    private static String variableName(DeclaredResource resource, String key) {
         String name = resource.name().matches("[a-z0-9]+([-~][a-z0-9]+)*")
                 ? resource.name()
                 : resource.name() + "___" + Integer.toHexString(resource.name().hashCode());
@@ -166,7 +166,7 @@ public record ResourceFile(ResourceType type, String name, Path path, Map<String
                 .toUpperCase(Locale.ROOT);
     }
 
-    private static String line(String key, String value) {
+    private static String formatEntry(String key, String value) {
         // The emitter would quote these to keep them text, which they are here anyway.
         if (value.matches("[0-9]+|true")) {
             return key + ": " + value + "\n";

@@ -25,20 +25,20 @@ import io.spillway.policy.language.Suggestion;
 /** A folder with {@code KIND/NAME.yaml} for each resource. Those of another namespace are below {@code namespaces/NAME}. */
 public record ResourceFolder(Path root) {
     /** This file identifies a configuration folder, so that a wrong path prunes nothing. */
-    private static final String MARKER = "appliance.yaml";
+    private static final String MARKER_FILE = "appliance.yaml";
     private static final String MARKER_TEXT = "# Marks this folder for \"spillway config\".\n" + ResourceFile.HEADER;
-    private static final String YAML = "(?i)\\.ya?ml$";
+    private static final String YAML_SUFFIX = "(?i)\\.ya?ml$";
     /** Each file costs one request. */
     private static final int MAX_FILES = 20_000;
 
-    private record Located(ResourceType type, String name, Path path) {}
+    private record ResourcePath(ResourceType type, String name, Path path) {}
 
     /** Reads all files, ordered by resource type. An error lists the first problem of each file. */
     public List<ResourceFile> read() throws RefusedException, IOException {
         requireMarker();
         List<ResourceFile> files = new ArrayList<>();
         List<String> faults = new ArrayList<>();
-        for (Located file : locate()) {
+        for (ResourcePath file : findResourceFiles()) {
             try {
                 files.add(ResourceFile.read(file.type, file.name, file.path));
             } catch (RefusedException e) {
@@ -58,7 +58,7 @@ public record ResourceFolder(Path root) {
     /** Makes the folder describe these resources. References to secrets stay, and so does a file that is right already, with its comments. */
     public void write(List<DeclaredResource> resources) throws RefusedException, IOException {
         if (isEmpty()) {
-            Files.writeString(Files.createDirectories(root).resolve(MARKER),
+            Files.writeString(Files.createDirectories(root).resolve(MARKER_FILE),
                     MARKER_TEXT);
         }
         Map<String, ResourceFile> old = read().stream()
@@ -80,7 +80,7 @@ public record ResourceFolder(Path root) {
 
     /** The text of each file of a new folder, by its relative path. */
     public static Map<String, String> files(List<DeclaredResource> resources) throws RefusedException {
-        Map<String, String> files = new TreeMap<>(Map.of(MARKER, MARKER_TEXT));
+        Map<String, String> files = new TreeMap<>(Map.of(MARKER_FILE, MARKER_TEXT));
         for (DeclaredResource resource : resources) {
             files.put(pathOf(resource), ResourceFile.write(resource, Map.of()));
         }
@@ -104,25 +104,25 @@ public record ResourceFolder(Path root) {
     }
 
     private void requireMarker() throws RefusedException {
-        if (!Files.isRegularFile(root.resolve(MARKER))) {
+        if (!Files.isRegularFile(root.resolve(MARKER_FILE))) {
             throw new RefusedException(
-                    root + " has no " + MARKER + "; begin a folder with: spillway config export NEW-FOLDER");
+                    root + " has no " + MARKER_FILE + "; begin a folder with: spillway config export NEW-FOLDER");
         }
-        ResourceFile marker = ResourceFile.read(ResourceType.NAMESPACE, "", root.resolve(MARKER));
+        ResourceFile marker = ResourceFile.read(ResourceType.NAMESPACE, "", root.resolve(MARKER_FILE));
         if (marker.lines().size() > 1) {
             throw new RefusedException(marker.path()
                     + " holds only apiVersion; give each resource a file of its own, such as buckets/photos.yaml");
         }
     }
 
-    private Collection<Located> locate() throws RefusedException, IOException {
-        Map<String, Located> found = new TreeMap<>();
+    private Collection<ResourcePath> findResourceFiles() throws RefusedException, IOException {
+        Map<String, ResourcePath> found = new TreeMap<>();
         scan(root, "", found);
-        return found.values().stream().sorted(Comparator.comparing(Located::type)).toList();
+        return found.values().stream().sorted(Comparator.comparing(ResourcePath::type)).toList();
     }
 
     /** A file in the wrong place is refused, because skipping it would prune its resource. */
-    private void scan(Path base, String prefix, Map<String, Located> found) throws RefusedException, IOException {
+    private void scan(Path base, String prefix, Map<String, ResourcePath> found) throws RefusedException, IOException {
         Map<String, ResourceType> types = Stream.of(ResourceType.values())
                 .filter(type -> prefix.isEmpty() || type.isNamespaced())
                 .collect(Collectors.toMap(ResourceType::folder, type -> type));
@@ -130,15 +130,15 @@ public record ResourceFolder(Path root) {
             ResourceType type = types.get(name(folder));
             if (type != null) {
                 scanKind(type, folder, prefix, found);
-            } else if (!folder.equals(root.resolve(MARKER))
+            } else if (!folder.equals(root.resolve(MARKER_FILE))
                     && (Files.isDirectory(folder) ? !name(folder).equals("secrets") : isYaml(folder))) {
                 throw new RefusedException(folder + " is not the folder of a kind of resource; "
-                        + Suggestion.among(name(folder), types.keySet()));
+                        + Suggestion.remedyFor(name(folder), types.keySet()));
             }
         }
     }
 
-    private void scanKind(ResourceType type, Path folder, String prefix, Map<String, Located> found)
+    private void scanKind(ResourceType type, Path folder, String prefix, Map<String, ResourcePath> found)
             throws RefusedException, IOException {
         for (Path file : entries(folder)) {
             if (type == ResourceType.NAMESPACE && Files.isDirectory(file)) {
@@ -146,8 +146,8 @@ public record ResourceFolder(Path root) {
             } else if (!isYaml(file) || !Files.isRegularFile(file) || name(file).contains("~")) {
                 throw new RefusedException(file + " is not a file NAME.yaml; rename it, or move it away");
             } else {
-                String name = prefix + name(file).replaceFirst(YAML, "");
-                Located twin = found.put(type + "/" + name, new Located(type, name, file));
+                String name = prefix + name(file).replaceFirst(YAML_SUFFIX, "");
+                ResourcePath twin = found.put(type + "/" + name, new ResourcePath(type, name, file));
                 if (twin != null) {
                     throw new RefusedException(
                             file + " and " + twin.path + " describe the same " + type + "; keep one");
@@ -169,7 +169,7 @@ public record ResourceFolder(Path root) {
     }
 
     private static boolean isYaml(Path file) {
-        return !name(file).replaceFirst(YAML, "").equals(name(file));
+        return !name(file).replaceFirst(YAML_SUFFIX, "").equals(name(file));
     }
 
     private static String name(Path file) {

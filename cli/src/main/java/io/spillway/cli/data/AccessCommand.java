@@ -31,10 +31,10 @@ public final class AccessCommand extends ConsoleCommand {
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         String[] parts = path.replaceFirst("^s3://", "").split("/", 2);
         return answer.show(appliance, ObjectCalls.access(parts[0], parts.length > 1 ? parts[1] : "", action, caller,
-                context == null ? List.of() : context), AccessCommand::text);
+                context == null ? List.of() : context), AccessCommand::formatAccess);
     }
 
-    private static String text(AccessAnswer access) {
+    private static String formatAccess(AccessAnswer access) {
         AccessAnswer.Decision decision = access.decision();
         if (decision != null) {
             return Paragraph.of(PrintableWriter.line(decision.summary()));

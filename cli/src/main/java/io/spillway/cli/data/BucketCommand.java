@@ -37,16 +37,16 @@ public final class BucketCommand extends ConsoleCommand {
                 buckets.addAll(page.buckets());
             }
         }
-        answer.print(AdminClient.write(buckets), () -> table(buckets));
+        answer.print(AdminClient.write(buckets), () -> formatBuckets(buckets));
         return buckets.stream().allMatch(bucket -> bucket.problem() == null) ? ExitCode.DONE : ExitCode.PARTLY;
     }
 
-    private static String table(List<BucketsAnswer.Bucket> buckets) {
+    private static String formatBuckets(List<BucketsAnswer.Bucket> buckets) {
         TextTable table = new TextTable("BUCKET", "ACCOUNT", "OBJECTS", "BYTES", "PROBLEM");
         for (BucketsAnswer.Bucket one : buckets) {
             if (one.problem() == null) {
-                table.add(one.bucket(), one.account(), QuotaText.count(new Share(one.objects(), one.mostObjects())),
-                        QuotaText.size(new Share(one.bytes(), one.mostBytes())), "");
+                table.add(one.bucket(), one.account(), QuotaText.formatCount(new Share(one.objects(), one.mostObjects())),
+                        QuotaText.formatSize(new Share(one.bytes(), one.mostBytes())), "");
             } else {
                 table.add(one.bucket(), one.account(), "?", "?", one.problem());
             }
@@ -64,19 +64,19 @@ public final class BucketCommand extends ConsoleCommand {
             @Option(names = "--objects", paramLabel = "N", description = "Objects.") @Nullable String objects,
             @Option(names = "--bytes", paramLabel = "SIZE", description = "Bytes, such as 500GiB.") @Nullable String bytes,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        Map<String, String> limits = QuotaText.limits(spec, objects, bytes);
+        Map<String, String> limits = QuotaText.parseLimits(spec, objects, bytes);
         try (AdminClient client = appliance.connect()) {
             answer.print(limits.isEmpty()
                     ? client.json(AccountCalls.bucketQuota(bucket))
                     : client.json(AccountCalls.setBucketQuota(bucket, limits)),
-                    BucketAnswer.class, BucketCommand::text);
+                    BucketAnswer.class, BucketCommand::formatQuota);
         }
         return ExitCode.DONE;
     }
 
-    private static String text(BucketAnswer bucket) {
+    private static String formatQuota(BucketAnswer bucket) {
         TextTable table = new TextTable("BUCKET", "OBJECTS", "BYTES");
-        table.add(bucket.bucket(), QuotaText.count(bucket.objects()), QuotaText.size(bucket.bytes()));
+        table.add(bucket.bucket(), QuotaText.formatCount(bucket.objects()), QuotaText.formatSize(bucket.bytes()));
         return table.toString();
     }
 }

@@ -21,23 +21,23 @@ import io.spillway.policy.price.Money;
 /** Counts and describes a recall of many objects before it starts. */
 public final class BulkRecall {
     /** Counting a hundred million objects takes minutes. */
-    private static final Duration COUNTING = Duration.ofDays(1);
+    private static final Duration COUNT_TIMEOUT = Duration.ofDays(1);
     /** Azure rehydrates this many bytes per hour at high priority. */
     private static final long EXPEDITED_BYTES = 10L << 30;
 
     private BulkRecall() {}
 
     /** Creates a recall job and waits until it has counted its objects. The caller resumes or cancels the job. */
-    public static RecallJobAnswer count(AdminClient client, Map<String, ?> selection, PrintWriter err)
+    public static RecallJobAnswer countObjects(AdminClient client, Map<String, ?> selection, PrintWriter err)
             throws UnreachableException, RefusedException, InterruptedException {
         RecallJobAnswer begun = client.call(RecallCalls.plan(selection));
-        return Waiting.until(now -> !now.state().equals("counting"), System.nanoTime() + COUNTING.toNanos(), begun,
+        return Waiting.until(now -> !now.state().equals("counting"), System.nanoTime() + COUNT_TIMEOUT.toNanos(), begun,
                 () -> client.call(RecallCalls.show(begun.recall())),
                 now -> "%,d objects so far".formatted(now.objects()), err);
     }
 
     /** Describes the objects to recall, with the estimated time and cost. */
-    public static String plan(RecallJobAnswer job) {
+    public static String formatPlan(RecallJobAnswer job) {
         if (job.objects() == 0 && job.staying() == 0) {
             return "no selected object is in a target%s%n".formatted(
                     job.policy() == null ? "" : "; \"spillway policy list\" lists the policies");
@@ -50,8 +50,8 @@ public final class BulkRecall {
             text.append(
                     Paragraph.of("%s, %s, %s from target %s%s. %s %s".formatted(Plural.count(part.objects(), "object"),
                             new DataSize(part.bytes()), part.objects() == 1 ? "comes" : "come", part.target(),
-                            restores(part, job.speed()), download(part),
-                            price(part))));
+                            formatRestores(part, job.speed()), formatDownload(part),
+                            formatPrice(part))));
         }
         if (job.speed().equals("expedited")
                 && job.targets().stream().anyMatch(part -> part.restores() > 0 && part.bytes() > EXPEDITED_BYTES)) {
@@ -69,7 +69,7 @@ public final class BulkRecall {
         return text.toString();
     }
 
-    private static String restores(RecallJobAnswer.Part part, String speed) {
+    private static String formatRestores(RecallJobAnswer.Part part, String speed) {
         return part.restores() == 0
                 ? ""
                 : ". They are in an archive class: about %,d restores are needed, which take %s at the speed %s"
@@ -79,28 +79,28 @@ public final class BulkRecall {
                                 speed);
     }
 
-    private static String download(RecallJobAnswer.Part part) {
+    private static String formatDownload(RecallJobAnswer.Part part) {
         RecallJobAnswer.Download download = part.download();
         Duration time = Duration.ofSeconds(download.seconds());
         return "The download takes %s and about %s%s, by %s.".formatted(
                 download.leastRequests() == download.mostRequests()
                         ? Plural.count(download.mostRequests(), "request")
                         : "%,d to %,d requests".formatted(download.leastRequests(), download.mostRequests()),
-                DurationText.written(time.truncatedTo(time.toDays() > 0
+                DurationText.format(time.truncatedTo(time.toDays() > 0
                         ? ChronoUnit.HOURS
                         : time.toMinutes() > 0 ? ChronoUnit.MINUTES : ChronoUnit.SECONDS)),
                 part.restores() == 0 ? "" : " more", download.pace());
     }
 
-    private static String price(RecallJobAnswer.Part part) {
+    private static String formatPrice(RecallJobAnswer.Part part) {
         if (part.cost() == null) {
             return "Its prices are not known.";
         }
         String early = part.early() == null || part.early() < 0.01
                 ? ""
                 : " Objects stored for less than %d days incur an early deletion fee: up to %s more.".formatted(
-                        part.leastDays(), Money.of(part.early()).text(String.valueOf(part.currency())));
-        return "It costs " + cost(part).text(String.valueOf(part.currency())) + "." + early;
+                        part.leastDays(), Money.of(part.early()).format(String.valueOf(part.currency())));
+        return "It costs " + cost(part).format(String.valueOf(part.currency())) + "." + early;
     }
 
     static Money cost(RecallJobAnswer.Part part) {

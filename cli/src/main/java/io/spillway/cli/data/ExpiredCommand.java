@@ -40,20 +40,20 @@ import picocli.CommandLine.Parameters;
                 "  spillway object expired restore videos raw/a.mov",
                 "  spillway object expired allow videos"})
 public final class ExpiredCommand extends ConsoleCommand {
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
+    private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
             .withZone(ZoneId.systemDefault());
-    private static final ObjectList<Expired> OBJECTS = new ObjectList<>(ExpiredCommand::text, Expired::bytes,
+    private static final ObjectList<Expired> OBJECTS = new ObjectList<>(ExpiredCommand::format, Expired::bytes,
             "no expired objects can be restored", "restorable");
 
-    private static String text(Expired gone) {
+    private static String format(Expired gone) {
         return "%s (%s, version %s)%n    expired %s by rule \"%s\" of policy %s; restorable until %s%n".formatted(
-                PrintableWriter.line(gone.key()), new DataSize(gone.bytes()), gone.version(), TIME.format(gone.at()),
+                PrintableWriter.line(gone.key()), new DataSize(gone.bytes()), gone.version(), TIME_FORMAT.format(gone.at()),
                 gone.rule(),
                 gone.policy(),
-                TIME.format(gone.until()));
+                TIME_FORMAT.format(gone.until()));
     }
 
-    private static String text(Aside[] buckets) {
+    private static String format(Aside[] buckets) {
         if (buckets.length == 0) {
             return "no expired objects use space\n";
         }
@@ -74,7 +74,7 @@ public final class ExpiredCommand extends ConsoleCommand {
             @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.") String prefix,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         if (bucket == null) {
-            return answer.show(appliance, ObjectCalls.expiredBuckets(), ExpiredCommand::text);
+            return answer.show(appliance, ObjectCalls.expiredBuckets(), ExpiredCommand::format);
         }
         Set<Held> held = new LinkedHashSet<>();
         try (AdminClient client = appliance.connect()) {
@@ -86,7 +86,7 @@ public final class ExpiredCommand extends ConsoleCommand {
         }
         if (!answer.json()) {
             held.forEach(each -> out().print(Paragraph.of("The brake has blocked policy " + each.policy()
-                    + " in this bucket since " + TIME.format(each.since())
+                    + " in this bucket since " + TIME_FORMAT.format(each.since())
                     + ". If the deletions are intended: spillway object expired allow " + bucket)));
             out().flush();
         }
@@ -105,7 +105,7 @@ public final class ExpiredCommand extends ConsoleCommand {
             @Option(names = "--version-id", paramLabel = "ID", description = "Only this noncurrent version of KEY.") String version,
             @Option(names = "--all", description = "All such objects in the bucket.") boolean all,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        Map<String, String> wanted = wanted(key, prefix, rule, version, all);
+        Map<String, String> wanted = selectionQuery(key, prefix, rule, version, all);
         long objects = 0;
         long bytes = 0;
         List<String> taken = new ArrayList<>();
@@ -124,12 +124,12 @@ public final class ExpiredCommand extends ConsoleCommand {
             } while (page.next() != null);
         }
         BroughtBack whole = new BroughtBack(objects, bytes, taken, lost, null);
-        answer.print(AdminClient.write(whole), () -> text(bucket, whole));
+        answer.print(AdminClient.write(whole), () -> format(bucket, whole));
         return taken.isEmpty() && lost.isEmpty() && objects > 0 ? ExitCode.DONE : ExitCode.PARTLY;
     }
 
     /** Builds the query from an explicit selection, so that a forgotten argument never selects everything. */
-    private static Map<String, String> wanted(@Nullable String key, @Nullable String prefix, @Nullable String rule,
+    private static Map<String, String> selectionQuery(@Nullable String key, @Nullable String prefix, @Nullable String rule,
             @Nullable String version, boolean all) throws RefusedException {
         if ((key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (all ? 1 : 0) != 1 && (rule == null || key != null
                 || prefix != null || all)) {
@@ -162,7 +162,7 @@ public final class ExpiredCommand extends ConsoleCommand {
             @Option(names = "--all", description = "All such objects in the bucket.") boolean all,
             @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        Map<String, String> wanted = wanted(key, prefix, rule, version, all);
+        Map<String, String> wanted = selectionQuery(key, prefix, rule, version, all);
         confirmation.require("These objects cannot be restored afterwards.");
         long objects = 0;
         long bytes = 0;
@@ -190,7 +190,7 @@ public final class ExpiredCommand extends ConsoleCommand {
         return whole.objects() > 0 ? ExitCode.DONE : ExitCode.PARTLY;
     }
 
-    private static String text(String bucket, BroughtBack back) {
+    private static String format(String bucket, BroughtBack back) {
         StringBuilder text = new StringBuilder(back.objects() == 0 && back.taken().isEmpty() && back.lost().isEmpty()
                 ? "nothing was restored: no such object has expired; see what has with: spillway object expired list %s%n"
                         .formatted(bucket)
@@ -215,7 +215,7 @@ public final class ExpiredCommand extends ConsoleCommand {
         return answer.show(appliance, ObjectCalls.allowExpiry(bucket, time), letGo -> letGo.held().isEmpty()
                 ? "the brake blocks nothing in bucket %s%n".formatted(bucket)
                 : "allowed until %s; the objects expire when the policy runs next, or now with: spillway policy run %s%n"
-                        .formatted(TIME.format(letGo.until()),
+                        .formatted(TIME_FORMAT.format(letGo.until()),
                                 letGo.held().getFirst().policy().split(":")[0]));
     }
 }

@@ -57,17 +57,17 @@ public final class ExplainCommand extends ClientCommand {
         try (AdminClient client = appliance.connect()) {
             String why = client.json(ObjectCalls.history(query));
             HistoryAnswer history = AdminClient.read(why, HistoryAnswer.class);
-            Optional<String> where = placement(client, query, history);
+            Optional<String> where = fetchPlacement(client, query, history);
             String text = (where.isPresent()
-                    ? text(AdminClient.read(where.get(), PlacementAnswer.class), history)
-                    : object.bucket() + "/" + object.key() + "\n") + deletions(client, history);
+                    ? format(AdminClient.read(where.get(), PlacementAnswer.class), history)
+                    : object.bucket() + "/" + object.key() + "\n") + formatDeletions(client, history);
             answer.print("{\"placement\":" + where.orElse("null") + ",\"history\":" + why + "}", () -> text);
         }
         return ExitCode.DONE;
     }
 
     /** Returns the placement as JSON, or empty for a deleted object that still has a deletion record. */
-    private static Optional<String> placement(AdminClient client, Map<String, String> query, HistoryAnswer history)
+    private static Optional<String> fetchPlacement(AdminClient client, Map<String, String> query, HistoryAnswer history)
             throws UnreachableException, RefusedException {
         try {
             return Optional.of(client.json(ObjectCalls.placement(query)));
@@ -81,18 +81,18 @@ public final class ExplainCommand extends ClientCommand {
 
     /** Describes who deleted the object or its versions, and how to restore each. */
     @SuppressWarnings("ReferenceEquality") // Identity is intended.
-    private String deletions(AdminClient client, HistoryAnswer history)
+    private String formatDeletions(AdminClient client, HistoryAnswer history)
             throws UnreachableException, RefusedException {
         StringBuilder text = new StringBuilder();
         HistoryAnswer.Deleted deleted = history.deleted();
         // A delete marker created by a rule is reported below, with that rule.
         if (deleted != null && history.expired().stream().noneMatch(ExpiredAnswer.Expired::marked)) {
-            text.append('\n').append(line("deleted", "at %s by %s; a delete marker hides it".formatted(deleted.at(),
+            text.append('\n').append(formatRow("deleted", "at %s by %s; a delete marker hides it".formatted(deleted.at(),
                     deleted.who())));
             text.append(deleted.behind() == null
-                    ? line("restorable", "no: only the delete marker is left of it")
-                    : line("restorable", "as long as version " + deleted.behind() + " is kept, with:")
-                            + command(List.of(List.of("aws", "--endpoint-url",
+                    ? formatRow("restorable", "no: only the delete marker is left of it")
+                    : formatRow("restorable", "as long as version " + deleted.behind() + " is kept, with:")
+                            + formatCommand(List.of(List.of("aws", "--endpoint-url",
                                     client.call(ClusterCalls.status()).s3(),
                                     "s3api", "delete-object"),
                                     object.key().startsWith("-")
@@ -103,15 +103,15 @@ public final class ExplainCommand extends ClientCommand {
                                     List.of("--version-id", deleted.marker()))));
         }
         for (ExpiredAnswer.Expired gone : history.expired().reversed()) {
-            text.append('\n').append(line("deleted", "%sat %s by rule \"%s\" of policy %s".formatted(
+            text.append('\n').append(formatRow("deleted", "%sat %s by rule \"%s\" of policy %s".formatted(
                     history.expired().size() == 1 ? "" : "version " + gone.version() + " ", gone.at(), gone.rule(),
                     gone.policy())));
-            text.append(line("still stored",
+            text.append(formatRow("still stored",
                     gone.marked() ? "behind a delete marker, until the old version is removed" : null));
-            text.append(line("restorable", "until " + gone.until() + ", with:"));
+            text.append(formatRow("restorable", "until " + gone.until() + ", with:"));
             text.append(restoreCommand(client.namespace(),
                     history.expired().size() == 1 ? List.of() : List.of("--version-id", gone.version())));
-            text.append(line("also at", history.keeper() == null || gone != history.expired().getLast()
+            text.append(formatRow("also at", history.keeper() == null || gone != history.expired().getLast()
                     ? null
                     : "site " + history.keeper() + ", which keeps its copy"));
         }
@@ -120,7 +120,7 @@ public final class ExplainCommand extends ClientCommand {
 
     private String restoreCommand(NamespaceName namespace, List<String> version) {
         List<String> where = namespace.isDefault() ? List.of() : List.of("--namespace", namespace.value());
-        return command(object.key().startsWith("-") || object.key().startsWith("@")
+        return formatCommand(object.key().startsWith("-") || object.key().startsWith("@")
                 ? List.of(List.of("spillway", "object", "expired", "restore", object.bucket()), version, where,
                         List.of("--", object.key()))
                 : List.of(List.of("spillway", "object", "expired", "restore", object.bucket(), object.key()), version,
@@ -128,36 +128,36 @@ public final class ExplainCommand extends ClientCommand {
     }
 
     /** Formats a shell command, with one part per line if it is too long for one line. */
-    private static String command(List<List<String>> parts) {
+    private static String formatCommand(List<List<String>> parts) {
         List<String> lines = parts.stream().filter(words -> !words.isEmpty())
                 .map(words -> Shell.command(words.toArray())).toList();
         String command = "  " + String.join(" ", lines);
         return (Paragraph.fits(command) ? command : "  " + String.join(" \\\n    ", lines)) + "\n";
     }
 
-    private static String text(PlacementAnswer placement, HistoryAnswer history) {
-        StringBuilder text = new StringBuilder(text(placement)).append('\n');
+    private static String format(PlacementAnswer placement, HistoryAnswer history) {
+        StringBuilder text = new StringBuilder(format(placement)).append('\n');
         HistoryAnswer.Transition last = history.last();
         if (last == null) {
-            text.append(line("why here", "it has never been moved"));
+            text.append(formatRow("why here", "it has never been moved"));
         } else {
-            text.append(line("why here", last.movement() + ": " + last.state() + ", " + cause(last)));
-            text.append(line("moved with", last.proof() == null ? null : last.proof() + " at " + last.proven()));
-            text.append(line("local until", last.releaseDue()));
-            text.append(line("abandoned", last.reason()));
+            text.append(formatRow("why here", last.movement() + ": " + last.state() + ", " + cause(last)));
+            text.append(formatRow("moved with", last.proof() == null ? null : last.proof() + " at " + last.proven()));
+            text.append(formatRow("local until", last.releaseDue()));
+            text.append(formatRow("abandoned", last.reason()));
         }
         HistoryAnswer.Proof proof = history.proof();
         if (proof != null) {
-            text.append(line("last verified", proof.text(ExplainCommand::ago)));
-            text.append(line("last listed", proof.listing(ExplainCommand::ago)));
+            text.append(formatRow("last verified", proof.text(ExplainCommand::formatAge)));
+            text.append(formatRow("last listed", proof.listing(ExplainCommand::formatAge)));
         }
         if (history.staysForGood()) {
-            text.append(line("stays", "indefinitely, because it was recalled; a recall with --stay 0s ends that"));
+            text.append(formatRow("stays", "indefinitely, because it was recalled; a recall with --stay 0s ends that"));
         } else if (history.stays() != null) {
-            text.append(line("stays until", history.stays() + ", because it was recalled"));
+            text.append(formatRow("stays until", history.stays() + ", because it was recalled"));
         }
         HistoryAnswer.Cost reading = history.reading();
-        text.append(line("a read costs", reading == null
+        text.append(formatRow("a read costs", reading == null
                 ? null
                 : "%s%.4f %s".formatted(reading.complete() ? "at most " : "over ", reading.amount(),
                         reading.currency())));
@@ -166,61 +166,61 @@ public final class ExplainCommand extends ClientCommand {
         HistoryAnswer.Outlook capacity = history.capacity();
         String remedy = history.remedy(placement);
         if (outlook == null && lifecycle == null && capacity == null) {
-            return text.append(line("what next", remedy == null ? "nothing: no policy governs its bucket" : remedy))
+            return text.append(formatRow("what next", remedy == null ? "nothing: no policy governs its bucket" : remedy))
                     .toString();
         }
         if (outlook != null) {
-            outlook(text, outlook, remedy);
+            appendOutlook(text, outlook, remedy);
         }
         if (lifecycle != null) {
             text.append(outlook == null ? "" : "\n");
-            outlook(text, lifecycle, remedy);
+            appendOutlook(text, lifecycle, remedy);
             text.append('\n')
                     .append(Paragraph.of("As in S3, a day of a lifecycle rule ends at midnight UTC: the rule acts at"
                             + " the first midnight after the object has reached its age."));
         }
         if (capacity != null) {
             text.append(outlook == null && lifecycle == null ? "" : "\n");
-            outlook(text, capacity, remedy);
+            appendOutlook(text, capacity, remedy);
         }
         return text.toString();
     }
 
-    private static String ago(Instant at) {
+    private static String formatAge(Instant at) {
         Duration age = Duration.between(at, Instant.now());
         ChronoUnit unit = Stream.of(ChronoUnit.DAYS, ChronoUnit.HOURS, ChronoUnit.MINUTES)
                 .filter(large -> age.compareTo(large.getDuration()) >= 0).findFirst().orElse(ChronoUnit.SECONDS);
-        return DurationText.written(age.isNegative() ? Duration.ZERO : age.truncatedTo(unit)) + " ago ("
+        return DurationText.format(age.isNegative() ? Duration.ZERO : age.truncatedTo(unit)) + " ago ("
                 + at.truncatedTo(ChronoUnit.SECONDS) + ")";
     }
 
-    private static void outlook(StringBuilder text, HistoryAnswer.Outlook outlook, @Nullable String remedy) {
+    private static void appendOutlook(StringBuilder text, HistoryAnswer.Outlook outlook, @Nullable String remedy) {
         String undecided = outlook.reasons().stream().anyMatch(reason -> reason.action().startsWith("retain"))
                 ? "no rule moves, holds or expires it"
                 : "no rule matches";
-        text.append(line("policy", "%s, version %d; now %s".formatted(outlook.policy(), outlook.version(),
+        text.append(formatRow("policy", "%s, version %d; now %s".formatted(outlook.policy(), outlook.version(),
                 outlook.ruleNow() == null ? undecided : "rule \"" + outlook.ruleNow() + "\" decides")));
-        text.append(line("also at", outlook.replicate() == null
+        text.append(formatRow("also at", outlook.replicate() == null
                 ? null
                 : "site " + outlook.replicate() + "; spillway site status shows the progress"));
-        text.append(line("protected by",
+        text.append(formatRow("protected by",
                 outlook.protectedBy() == null
                         ? null
                         : "target " + outlook.protectedBy() + "; spillway bucket protection shows the progress"));
-        text.append(line("what next", remedy));
+        text.append(formatRow("what next", remedy));
         if (remedy == null || (outlook.nextRule() != null && !outlook.there())) {
-            text.append(line("what next", next(outlook)));
+            text.append(formatRow("what next", formatNextAction(outlook)));
         }
-        text.append(line("waits until",
+        text.append(formatRow("waits until",
                 outlook.waitsUntil() == null ? null : outlook.waitsUntil() + ": " + outlook.waitsFor()));
-        text.append(line("waits, because", outlook.waitsUntil() == null ? outlook.waitsFor() : null));
+        text.append(formatRow("waits, because", outlook.waitsUntil() == null ? outlook.waitsFor() : null));
         for (HistoryAnswer.Reason reason : outlook.reasons()) {
             text.append("%nrule \"%s\" (%s)%n%s".formatted(reason.rule(), reason.action(),
                     reason.condition().indent(2)));
         }
     }
 
-    private static String next(HistoryAnswer.Outlook outlook) {
+    private static String formatNextAction(HistoryAnswer.Outlook outlook) {
         if (outlook.nextRule() == null) {
             return "nothing, unless the object changes";
         }
@@ -239,11 +239,11 @@ public final class ExplainCommand extends ClientCommand {
                         last.version(), last.at());
     }
 
-    private static String line(String label, @Nullable Object value) {
+    private static String formatRow(String label, @Nullable Object value) {
         return value == null ? "" : Paragraph.of("%-16s".formatted(label), value.toString());
     }
 
-    private static String text(PlacementAnswer placement) {
+    private static String format(PlacementAnswer placement) {
         TextTable chunks = new TextTable("OFFSET", "LENGTH", "WHERE");
         // Many slices may stand in one remote object.
         Set<String> remotes = new LinkedHashSet<>();
@@ -284,16 +284,16 @@ public final class ExplainCommand extends ClientCommand {
                 %s
                 %s""".formatted(placement.bucket(), placement.key(), placement.version(), placement.account(),
                 new DataSize(placement.size()), placement.size(), placement.etag(), placement.modified(),
-                placement.tags().isEmpty() ? "" : line("tags", placement.tagged()),
-                placement.lock() == null ? "" : line("locked", placement.lock()),
+                placement.tags().isEmpty() ? "" : formatRow("tags", placement.tagged()),
+                placement.lock() == null ? "" : formatRow("locked", placement.lock()),
                 placement.storagePolicy(), placement.storageClass(),
-                placement.archived() == null ? "" : line("archived", placement.archived()),
+                placement.archived() == null ? "" : formatRow("archived", placement.archived()),
                 chunks + String.join("", remotes))
-                + versions(placement) + shredded(placement);
+                + formatVersions(placement) + shreddedNotice(placement);
     }
 
     /** An object that was never overwritten needs no list. */
-    private static String versions(PlacementAnswer placement) {
+    private static String formatVersions(PlacementAnswer placement) {
         if (placement.versions().size() < 2) {
             return "";
         }
@@ -304,7 +304,7 @@ public final class ExplainCommand extends ClientCommand {
         return "\n" + versions;
     }
 
-    private static String shredded(PlacementAnswer placement) {
+    private static String shreddedNotice(PlacementAnswer placement) {
         return placement.metachunks().stream().map(PlacementAnswer.Metachunk::remote)
                 .filter(remote -> remote != null && remote.shredded()).findFirst()
                 .map(remote -> Paragraph.of("Its data in target " + remote.target()
@@ -315,14 +315,14 @@ public final class ExplainCommand extends ClientCommand {
     /** An object given on the command line as BUCKET/KEY. */
     record ObjectPath(String bucket, String key) {
         /** Removes a leading {@code s3://}. */
-        static String plain(String text) {
+        static String stripScheme(String text) {
             return text.startsWith("s3://") ? text.substring("s3://".length()) : text;
         }
 
         static final class Converter implements ITypeConverter<ObjectPath> {
             @Override
             public ObjectPath convert(String text) {
-                String path = plain(text);
+                String path = stripScheme(text);
                 int slash = path.indexOf('/');
                 if (slash < 1 || slash == path.length() - 1) {
                     throw new TypeConversionException("\"" + text + "\" is not an object; write BUCKET/KEY");

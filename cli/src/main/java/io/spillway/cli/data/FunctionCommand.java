@@ -82,8 +82,8 @@ public final class FunctionCommand extends ConsoleCommand {
             @Option(names = "--max-output", paramLabel = "SIZE", description = "What a run may return and write (default: 64MiB).") @Nullable String maxOutput,
             @Option(names = "--retries", paramLabel = "N", description = "Retries before an event becomes a dead letter (default: 3).") @Nullable Integer retries,
             @Mixin Request request) throws Exception {
-        byte[] wasm = read(file);
-        Map<String, String> variables = variables(environment == null ? List.of() : environment);
+        byte[] wasm = readModule(file);
+        Map<String, String> variables = parseEnvironment(environment == null ? List.of() : environment);
         try (AdminClient client = request.appliance.connect()) {
             List<String> parts = new ArrayList<>();
             for (int start = 0; start < wasm.length; start += FunctionCalls.PART_BYTES) {
@@ -103,12 +103,12 @@ public final class FunctionCommand extends ConsoleCommand {
             request.put("maxOutput", maxOutput);
             request.put("retries", retries);
             request.answer.print(client, FunctionCalls.deploy(request.fields),
-                    version -> FunctionText.deployed(name, version));
+                    version -> FunctionText.formatDeployment(name, version));
         }
         return ExitCode.DONE;
     }
 
-    private byte[] read(Path file) throws RefusedException {
+    private byte[] readModule(Path file) throws RefusedException {
         try (InputStream input = Files.newInputStream(file)) {
             byte[] wasm = input.readNBytes(maxModuleBytes + 1);
             if (wasm.length > maxModuleBytes) {
@@ -122,7 +122,7 @@ public final class FunctionCommand extends ConsoleCommand {
         }
     }
 
-    private Map<String, String> variables(List<String> assignments) {
+    private Map<String, String> parseEnvironment(List<String> assignments) {
         Map<String, String> variables = new HashMap<>();
         for (String assignment : assignments) {
             String[] parts = assignment.split("=", 2);
@@ -167,13 +167,13 @@ public final class FunctionCommand extends ConsoleCommand {
             out().flush();
             boolean succeeded = run.status().equals("succeeded");
             if (succeeded && output != null) {
-                save(run, output);
+                saveOutput(run, output);
             }
             return succeeded ? ExitCode.DONE : ExitCode.FAILED;
         }
     }
 
-    private void save(FunctionDryRun run, Path file) throws RefusedException {
+    private void saveOutput(FunctionDryRun run, Path file) throws RefusedException {
         byte[] output = Base64.getDecoder().decode(run.output());
         if (output.length < run.outputBytes()) {
             throw new RefusedException("the output exceeds " + new DataSize(output.length)
@@ -201,7 +201,7 @@ public final class FunctionCommand extends ConsoleCommand {
             @Mixin Request request) throws Exception {
         request.put("version", to);
         return print(request, FunctionCalls.rollBack(name, request.fields),
-                version -> FunctionText.deployed(name, version));
+                version -> FunctionText.formatDeployment(name, version));
     }
 
     @Command(name = "logs", description = {
@@ -268,28 +268,28 @@ public final class FunctionCommand extends ConsoleCommand {
         PrintWriter err = err();
         try (AdminClient client = request.appliance.connect()) {
             FunctionBatchAnswer planned = client.call(FunctionTriggerCalls.plan(name, request.fields));
-            Waiting.Question<FunctionBatchAnswer> status = () -> client
+            Waiting.Poll<FunctionBatchAnswer> status = () -> client
                     .call(FunctionTriggerCalls.batch(name, planned.batch(), owner));
-            FunctionBatchAnswer counted = Waiting.until(now -> !now.state().equals("counting"), waiting.end(), planned,
+            FunctionBatchAnswer counted = Waiting.until(now -> !now.state().equals("counting"), waiting.deadlineNanos(), planned,
                     status, _ -> "counting objects", err);
             try {
                 if (!counted.state().equals("ready")) {
                     throw new RefusedException(
                             "counting was cancelled or timed out; try again with a longer --timeout");
                 }
-                request.answer.preface(FunctionTriggerText.estimate(counted));
+                request.answer.printNotice(FunctionTriggerText.estimate(counted));
                 confirmation.require("The function may change these objects.");
             } catch (RefusedException e) {
                 client.execute(FunctionTriggerCalls.cancel(name, planned.batch(), owner));
                 throw e;
             }
-            FunctionBatchAnswer batch = Waiting.until(now -> !waiting.wanted() || !now.state().equals("running"),
-                    waiting.end(),
+            FunctionBatchAnswer batch = Waiting.until(now -> !waiting.isRequested() || !now.state().equals("running"),
+                    waiting.deadlineNanos(),
                     client.call(FunctionTriggerCalls.start(name, planned.batch(), owner)), status,
                     now -> "%,d of %,d objects".formatted(now.succeeded() + now.failed(), now.objects()), err);
             request.answer.print(client, FunctionTriggerCalls.batch(name, planned.batch(), owner),
                     FunctionTriggerText::batches);
-            return !waiting.wanted() || (batch.state().equals("done") && batch.failed() == 0)
+            return !waiting.isRequested() || (batch.state().equals("done") && batch.failed() == 0)
                     ? ExitCode.DONE
                     : ExitCode.FAILED;
         }

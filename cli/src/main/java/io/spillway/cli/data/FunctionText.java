@@ -21,7 +21,7 @@ import io.spillway.cluster.api.text.PrintableWriter;
 final class FunctionText {
     private FunctionText() {}
 
-    static String deployed(String name, FunctionVersionAnswer version) {
+    static String formatDeployment(String name, FunctionVersionAnswer version) {
         return "deployed " + name + " version " + version.version() + " (" + new DataSize(version.moduleBytes())
                 + "); triggers: " + joined(version.on())
                 + (version.filter().isEmpty() ? "" : "; filter: " + PrintableWriter.line(version.filter())) + "\n";
@@ -78,16 +78,16 @@ final class FunctionText {
                 : List.of(runs).reversed().stream()
                         .map(run -> "%s node %.8s v%d %s ".formatted(run.time(), run.node(), run.version(),
                                 (run.event() + " " + run.object()).strip())
-                                + ending(run.status(), run.millis(), run.reason()) + quoted("", run.log()))
+                                + formatOutcome(run.status(), run.millis(), run.reason()) + formatWithMargin("", run.log()))
                         .collect(Collectors.joining());
     }
 
     static String dryRun(FunctionDryRun run) {
-        return run.event() + " " + ending(run.status(), run.millis(), run.reason()) + "memory: "
-                + new DataSize(run.memoryBytes()) + "\n" + quoted("log:\n", run.log())
-                + quoted("effects, not carried out:\n", run.effects()) + "output: " + new DataSize(run.outputBytes())
+        return run.event() + " " + formatOutcome(run.status(), run.millis(), run.reason()) + "memory: "
+                + new DataSize(run.memoryBytes()) + "\n" + formatWithMargin("log:\n", run.log())
+                + formatWithMargin("effects, not carried out:\n", run.effects()) + "output: " + new DataSize(run.outputBytes())
                 + (run.contentType() == null ? "" : ", " + PrintableWriter.line(run.contentType())) + "\n"
-                + quoted("", run.preview().lines().toList());
+                + formatWithMargin("", run.preview().lines().toList());
     }
 
     static String quota(FunctionQuotaAnswer quota) {
@@ -107,11 +107,11 @@ final class FunctionText {
                 : function.account() + "/" + function.name() + ": " + function.problem() + "\n";
     }
 
-    private static String ending(String status, double millis, String reason) {
+    private static String formatOutcome(String status, double millis, String reason) {
         return status + " in " + millis + " ms" + (reason.isEmpty() ? "" : ": " + PrintableWriter.line(reason)) + "\n";
     }
 
-    private static String quoted(String heading, List<String> lines) {
+    private static String formatWithMargin(String heading, List<String> lines) {
         return lines.isEmpty()
                 ? ""
                 : heading + lines.stream().map(line -> "  | " + PrintableWriter.line(line) + "\n")

@@ -34,9 +34,9 @@ public final class InsightsCommand extends ClientCommand {
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            Waiting.Question<InsightsAnswer> request = () -> client.call(PolicyCalls.insights(bucket));
+            Waiting.Poll<InsightsAnswer> request = () -> client.call(PolicyCalls.insights(bucket));
             InsightsAnswer insights = Waiting.until(now -> !now.state().equals("running"),
-                    System.nanoTime() + TIMEOUT.toNanos(), request.ask(), request,
+                    System.nanoTime() + TIMEOUT.toNanos(), request.fetch(), request,
                     now -> "scanned %,d objects".formatted(now.scanned()), err());
             if (!insights.state().equals("done")) {
                 throw new RefusedException(insights.state().equals("running")

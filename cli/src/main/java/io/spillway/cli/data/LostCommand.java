@@ -23,9 +23,9 @@ import picocli.CommandLine.Command;
                 + " any object is lost."}, footer = {
                         "%nExamples:", "  spillway object lost", "  spillway object lost --json"})
 public final class LostCommand extends ClientCommand {
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
+    private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
             .withZone(ZoneId.systemDefault());
-    private static final ObjectList<Lost> OBJECTS = new ObjectList<>(LostCommand::text, Lost::size,
+    private static final ObjectList<Lost> OBJECTS = new ObjectList<>(LostCommand::formatLostObject, Lost::size,
             "no object is lost, as far as is known", "lost or in doubt");
 
     @Override
@@ -40,7 +40,7 @@ public final class LostCommand extends ClientCommand {
     }
 
     /** Formats a lost object. One bad byte marks a whole pack as damaged, so its objects may still be readable. */
-    private static String text(Lost lost) {
+    private static String formatLostObject(Lost lost) {
         return "%s/%s (%s): %s%s%n".formatted(lost.bucket(), PrintableWriter.line(lost.key()),
                 new DataSize(lost.size()) + (Boolean.TRUE.equals(lost.history()) ? ", in the history" : ""),
                 lost.target() == null || lost.since() == null
@@ -52,7 +52,7 @@ public final class LostCommand extends ClientCommand {
                                         ? "its remote object is damaged and may hold it still"
                                         : lost.cause(),
                                 lost.target(),
-                                TIME.format(lost.since())),
+                                TIME_FORMAT.format(lost.since())),
                 lost.remedy() == null ? "" : "; " + lost.remedy());
     }
 }

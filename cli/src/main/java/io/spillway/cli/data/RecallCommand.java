@@ -99,25 +99,25 @@ public final class RecallCommand extends ClientCommand {
             return text.equals(RecallJobAnswer.FOREVER)
                     ? text
                     : DurationText.parse(text).map(Instant.now()::plus).orElseThrow(() -> new TypeConversionException(
-                            "\"" + text + "\" is not a duration; " + DurationText.REMEDY + ", or forever")).toString();
+                            "\"" + text + "\" is not a duration; " + DurationText.SYNTAX_HINT + ", or forever")).toString();
         }
     }
 
     @Override
     public Integer call() throws Exception {
-        what = ObjectPath.plain(what);
-        boolean many = prefix.isPresent() || rule.isPresent() || since.isPresent() || before.isPresent()
+        what = ObjectPath.stripScheme(what);
+        boolean bulk = prefix.isPresent() || rule.isPresent() || since.isPresent() || before.isPresent()
                 || !tags.isEmpty();
         int slash = what.indexOf('/');
-        if (many && slash >= 0) {
+        if (bulk && slash >= 0) {
             throw new ParameterException(spec.commandLine(),
                     "a bulk recall takes only a bucket, not " + what + "; put the rest into --prefix");
         }
-        if (!many && (slash < 1 || slash == what.length() - 1)) {
+        if (!bulk && (slash < 1 || slash == what.length() - 1)) {
             throw new ParameterException(spec.commandLine(), "\"" + what
                     + "\" is not an object; write BUCKET/KEY, or BUCKET --prefix PREFIX (--prefix= for all of it)");
         }
-        if (!many && plan) {
+        if (!bulk && plan) {
             throw new ParameterException(spec.commandLine(),
                     "--plan counts what a selection finds, so nothing was recalled; write: spillway object recall "
                             + Shell.quote(what.substring(0, slash)) + " "
@@ -126,35 +126,35 @@ public final class RecallCommand extends ClientCommand {
         try (AdminClient client = appliance.connect()) {
             Map<String, Object> request = new HashMap<>(Map.of("speed", speed));
             stays.ifPresent(until -> request.put("stays", until));
-            if (many) {
-                return job(client, selecting(request));
+            if (bulk) {
+                return runBulkRecall(client, addSelection(request));
             }
             request.putAll(Map.of("bucket", what.substring(0, slash), "key", what.substring(slash + 1)));
-            return one(client, request);
+            return recallObject(client, request);
         }
     }
 
-    private int one(AdminClient client, Map<String, Object> request)
+    private int recallObject(AdminClient client, Map<String, Object> request)
             throws UnreachableException, RefusedException, InterruptedException {
-        Waiting.Question<RecallAnswer> question = () -> client.call(RecallCalls.recallObject(request));
-        RecallAnswer asked = ask(question);
-        RecallAnswer result = waiting.wanted()
-                ? Waiting.until(now -> now.planned() + now.busy() == 0, waiting.end(), asked,
-                        () -> unlessFailed(question.ask()),
+        Waiting.Poll<RecallAnswer> question = () -> client.call(RecallCalls.recallObject(request));
+        RecallAnswer asked = requestRecall(question);
+        RecallAnswer result = waiting.isRequested()
+                ? Waiting.until(now -> now.planned() + now.busy() == 0, waiting.deadlineNanos(), asked,
+                        () -> requireNotFailed(question.fetch()),
                         now -> now.busy() > 0 ? "waiting for another move to finish" : "recalling",
                         new ActivityWatch(client, RecallCommand::isSingle),
                         err())
                 : asked;
-        if (waiting.wanted() && result.planned() + result.busy() > 0) {
-            throw late("It is");
+        if (waiting.isRequested() && result.planned() + result.busy() > 0) {
+            throw timeoutError("It is");
         }
-        answer.print(AdminClient.write(result), () -> text(result) + (asked.planned() > 0 && result.local() > 0
+        answer.print(AdminClient.write(result), () -> formatResult(result) + (asked.planned() > 0 && result.local() > 0
                 ? new ActivityWatch(client, one -> isSingle(one) && one.running() && one.objects() == 1).summary()
                 : ""));
         return result.busy() + result.lost() > 0 ? ExitCode.PARTLY : ExitCode.DONE;
     }
 
-    private RecallAnswer unlessFailed(RecallAnswer result) throws RefusedException {
+    private RecallAnswer requireNotFailed(RecallAnswer result) throws RefusedException {
         if (result.lastFailure() != null) {
             throw new RefusedException("the recall failed: " + result.lastFailure()
                     + "; one more attempt has begun, see: spillway object explain " + Shell.quote(what));
@@ -167,10 +167,10 @@ public final class RecallCommand extends ClientCommand {
         return transfer.kind().equals("recall") && transfer.run().isEmpty();
     }
 
-    private RecallAnswer ask(Waiting.Question<RecallAnswer> question)
+    private RecallAnswer requestRecall(Waiting.Poll<RecallAnswer> question)
             throws UnreachableException, RefusedException, InterruptedException {
         try {
-            return question.ask();
+            return question.fetch();
         } catch (RefusedException e) {
             if (e.status() != NOT_FOUND || !what.endsWith("/")) {
                 throw e;
@@ -184,12 +184,12 @@ public final class RecallCommand extends ClientCommand {
         }
     }
 
-    private RefusedException late(String what) {
-        return new RefusedException(what + " not here after " + waiting.limit()
+    private RefusedException timeoutError(String what) {
+        return new RefusedException(what + " not here after " + waiting.timeoutText()
                 + "; the recall continues. Objects in an archive class take hours. spillway status shows whether a target is unreachable, and spillway object lost names objects whose data is lost");
     }
 
-    private static String text(RecallAnswer result) {
+    private static String formatResult(RecallAnswer result) {
         if (result.local() > 0) {
             return "the object is local%n".formatted();
         }
@@ -205,16 +205,16 @@ public final class RecallCommand extends ClientCommand {
                         + " when the target is back%n").formatted();
     }
 
-    private int job(AdminClient client, Map<String, Object> request) throws Exception {
-        RecallJobAnswer counted = BulkRecall.count(client, request, err());
+    private int runBulkRecall(AdminClient client, Map<String, Object> request) throws Exception {
+        RecallJobAnswer counted = BulkRecall.countObjects(client, request, err());
         if (plan || counted.isOver()) {
             if (plan) {
                 client.execute(RecallCalls.cancel(counted.recall()));
             }
-            answer.print(RecallCounts.addTo(counted), () -> BulkRecall.plan(counted));
+            answer.print(RecallCounts.addTo(counted), () -> BulkRecall.formatPlan(counted));
             return ExitCode.DONE;
         }
-        answer.preface(BulkRecall.plan(counted).stripTrailing());
+        answer.printNotice(BulkRecall.formatPlan(counted).stripTrailing());
         try {
             if (counted.targets().stream()
                     .anyMatch(part -> part.restores() > 0 || BulkRecall.cost(part).amount() >= 0.01)) {
@@ -226,20 +226,20 @@ public final class RecallCommand extends ClientCommand {
         }
         RecallJobAnswer running = client.call(RecallCalls.resume(counted.recall()));
         ActivityWatch watch = new ActivityWatch(client, one -> one.run().equals(counted.recall()));
-        RecallJobAnswer last = waiting.wanted()
-                ? Waiting.until(RecallJobAnswer::isOver, waiting.end(), running,
+        RecallJobAnswer last = waiting.isRequested()
+                ? Waiting.until(RecallJobAnswer::isOver, waiting.deadlineNanos(), running,
                         () -> client.call(RecallCalls.show(counted.recall())),
                         now -> "%,d of %,d objects are not here yet".formatted(now.left(), now.objects()), watch, err())
                 : running;
-        if (waiting.wanted() && !last.isOver()) {
-            throw late(Plural.count(last.left(), "object", "is", "are"));
+        if (waiting.isRequested() && !last.isOver()) {
+            throw timeoutError(Plural.count(last.left(), "object", "is", "are"));
         }
         answer.print(RecallCounts.addTo(last),
-                () -> RecallsCommand.text(List.of(last)) + (last.isOver() ? watch.summary() : ""));
+                () -> RecallsCommand.formatRecalls(List.of(last)) + (last.isOver() ? watch.summary() : ""));
         return last.isOver() && last.left() > 0 ? ExitCode.PARTLY : ExitCode.DONE;
     }
 
-    private Map<String, Object> selecting(Map<String, Object> request) {
+    private Map<String, Object> addSelection(Map<String, Object> request) {
         if (!what.isEmpty()) {
             request.put("bucket", what);
         }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         "The exit code is 4 if anything is doubtful, missing, pending or skipped."}, footer = {"%nExamples:",
                 "  spillway bucket salvage photos --into photos-2", "  spillway bucket salvage photos --discard"})
 public final class SalvageCommand extends ClientCommand {
-    private static final Duration LONGEST = Duration.ofDays(365);
+    private static final Duration TIMEOUT = Duration.ofDays(365);
 
     @Parameters(arity = "0..1", paramLabel = "BUCKET", description = "The lost bucket. Without it, all salvages are shown.")
     private String bucket = "";
@@ -55,7 +55,7 @@ public final class SalvageCommand extends ClientCommand {
                 answer.print(AdminClient.write(all),
                         () -> all.isEmpty()
                                 ? "no salvages\n"
-                                : all.stream().map(SalvageCommand::text).collect(Collectors.joining()));
+                                : all.stream().map(SalvageCommand::formatSalvage).collect(Collectors.joining()));
                 return ExitCode.DONE;
             }
             if (discard) {
@@ -63,12 +63,12 @@ public final class SalvageCommand extends ClientCommand {
                         bucket);
             }
             SalvageAnswer result = Waiting.until(now -> !now.state().equals("running"),
-                    System.nanoTime() + LONGEST.toNanos(),
+                    System.nanoTime() + TIMEOUT.toNanos(),
                     client.call(
                             discard ? SalvageCalls.discard(bucket, force) : SalvageCalls.start(bucket, into, force)),
                     () -> client.call(SalvageCalls.show(bucket)), SalvageCommand::progress,
                     err());
-            answer.print(AdminClient.write(result), () -> text(result));
+            answer.print(AdminClient.write(result), () -> formatSalvage(result));
             if (result.problem() != null) {
                 throw new RefusedException("the salvage ended early: " + result.problem());
             }
@@ -81,7 +81,7 @@ public final class SalvageCommand extends ClientCommand {
                 .map(count -> ", %,d %s".formatted(count.getValue(), count.getKey())).collect(Collectors.joining());
     }
 
-    private static String text(SalvageAnswer salvage) {
+    private static String formatSalvage(SalvageAnswer salvage) {
         String head = "bucket " + salvage.bucket() + (salvage.into() == null ? "" : " into " + salvage.into()) + ": "
                 + progress(salvage);
         List<String> next = salvage.state().equals("done") && salvage.into() != null

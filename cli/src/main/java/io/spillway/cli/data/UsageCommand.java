@@ -32,14 +32,14 @@ public final class UsageCommand extends ClientCommand {
                         ? "all totals are correct\n"
                         : "these totals were wrong by the amounts shown, and are now corrected\n" + table(List.of(wrong)));
             } else {
-                answer.print(client, AccountCalls.usage(), UsageCommand::text);
+                answer.print(client, AccountCalls.usage(), UsageCommand::formatUsage);
             }
         }
         return ExitCode.DONE;
     }
 
     /** Formats the table of buckets, followed by the table of accounts. */
-    private static String text(UsageAnswer[] buckets) {
+    private static String formatUsage(UsageAnswer[] buckets) {
         return buckets.length == 0
                 ? "no buckets yet\n"
                 : table(List.of(buckets)) + "\n" + table(UsageAnswer.byAccount(List.of(buckets)));
@@ -49,21 +49,21 @@ public final class UsageCommand extends ClientCommand {
         TextTable table = new TextTable("ACCOUNT", "BUCKET", "OBJECTS", "BYTES", "OLD VERSIONS", "OLD BYTES",
                 "IN TARGETS ONLY");
         for (UsageAnswer row : rows) {
-            table.add(row.account(), row.bucket(), row.objects(), size(row.bytes()), row.oldVersions(),
-                    size(row.oldBytes()), away(row));
+            table.add(row.account(), row.bucket(), row.objects(), formatSignedSize(row.bytes()), row.oldVersions(),
+                    formatSignedSize(row.oldBytes()), formatTieredBytes(row));
         }
         return table.toString();
     }
 
-    private static String away(UsageAnswer row) {
+    private static String formatTieredBytes(UsageAnswer row) {
         return row.onlyInTargets() == null
                 ? "not counted yet"
                 : new TreeMap<>(row.onlyInTargets()).entrySet().stream()
-                        .map(in -> in.getKey() + " " + size(in.getValue())).collect(Collectors.joining(", "));
+                        .map(in -> in.getKey() + " " + formatSignedSize(in.getValue())).collect(Collectors.joining(", "));
     }
 
     /** Differences may be negative. */
-    private static String size(long bytes) {
+    private static String formatSignedSize(long bytes) {
         return bytes < 0 ? "-" + new DataSize(-bytes) : new DataSize(bytes).toString();
     }
 }

@@ -43,14 +43,14 @@ public final class WebhookCommand extends ConsoleCommand {
         Map<String, Object> webhook = new HashMap<>(
                 Map.of("name", name, "account", account, "url", url, "inside", inside));
         if (token != null) {
-            webhook.put("token", read(token));
+            webhook.put("token", readToken(token));
         }
         return answer.show(appliance, WebhookCalls.add(webhook),
                 added -> "webhook " + added.name() + " is saved; test it with: spillway webhook test " + added.name()
                         + "\nits ARN for bucket notifications is " + added.arn() + "\n");
     }
 
-    private String read(Path file) {
+    private String readToken(Path file) {
         try {
             String token = Files.readString(file).strip();
             if (token.isEmpty() || token.contains("\n")) {
@@ -66,7 +66,7 @@ public final class WebhookCommand extends ConsoleCommand {
     @Command(name = "list", description = "Lists the webhooks and their delivery status.", footer = {"%nExample:",
             "  spillway webhook list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, WebhookCalls.list(), WebhookCommand::text);
+        return answer.show(appliance, WebhookCalls.list(), WebhookCommand::format);
     }
 
     @Command(name = "test", description = "Sends a test event. If the webhook accepts it, its alarms are cleared.", footer = {
@@ -86,7 +86,7 @@ public final class WebhookCommand extends ConsoleCommand {
                     "%nExample:", "  spillway webhook failures photos"})
     int failures(@Parameters(paramLabel = "NAME", description = "As webhook list shows it.") String name,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, WebhookCalls.failures(name), WebhookCommand::text);
+        return answer.show(appliance, WebhookCalls.failures(name), WebhookCommand::format);
     }
 
     @Command(name = "remove", description = "Removes a webhook that no bucket uses.", footer = {"%nExample:",
@@ -101,7 +101,7 @@ public final class WebhookCommand extends ConsoleCommand {
         return ExitCode.DONE;
     }
 
-    private static String text(WebhookAnswer[] webhooks) {
+    private static String format(WebhookAnswer[] webhooks) {
         if (webhooks.length == 0) {
             return "no webhooks yet; add one with: spillway webhook add NAME URL\n";
         }
@@ -114,7 +114,7 @@ public final class WebhookCommand extends ConsoleCommand {
         return table.toString();
     }
 
-    private static String text(FailureAnswer[] failures) {
+    private static String format(FailureAnswer[] failures) {
         if (failures.length == 0) {
             return "no events were dropped\n";
         }

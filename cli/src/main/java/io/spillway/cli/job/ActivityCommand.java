@@ -22,15 +22,15 @@ public final class ActivityCommand extends ClientCommand {
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            Waiting.Question<String> running = () -> Stream.of(client.call(TransferCalls.activity()))
+            Waiting.Poll<String> running = () -> Stream.of(client.call(TransferCalls.activity()))
                     .filter(one -> one.running() || one.waiting())
                     .map(one -> one.title() + "\n" + one.progress() + "\n")
                     .collect(Collectors.joining());
-            boolean late = waiting.wanted() && !Waiting.until(String::isEmpty, waiting.end(), running.ask(), running,
+            boolean late = waiting.isRequested() && !Waiting.until(String::isEmpty, waiting.deadlineNanos(), running.fetch(), running,
                     String::strip, err()).isEmpty();
             answer.print(client, TransferCalls.activity(), all -> all.length == 0
                     ? "no transfer has run since the appliance started\n"
-                    : Stream.of(all).map(ActivityWatch::text).collect(Collectors.joining()));
+                    : Stream.of(all).map(ActivityWatch::formatActivity).collect(Collectors.joining()));
             return late ? ExitCode.PARTLY : ExitCode.DONE;
         }
     }

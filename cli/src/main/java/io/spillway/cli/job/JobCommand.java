@@ -28,12 +28,12 @@ import picocli.CommandLine.TypeConversionException;
                 + " and the upkeep jobs repair, verify, balance and encrypt."}, footer = {"%nExamples:",
                         "  spillway job list", "  spillway job pause repair", "  spillway job wait evacuation:old"})
 public final class JobCommand extends ConsoleCommand {
-    private static final String JOB = "The job, as \"spillway job list\" shows it.";
+    private static final String JOB_HELP = "The job, as \"spillway job list\" shows it.";
 
     /**
      * This assumed remaining time limits polling to twice a second, because some jobs count their buckets at each poll.
      */
-    private static final Duration POLL_AS_IF_LEFT = Duration.ofSeconds(10);
+    private static final Duration ASSUMED_REMAINING_TIME = Duration.ofSeconds(10);
 
     @Command(description = "Lists the open jobs and the last finished ones.", footer = {"%nExamples:",
             "  spillway job list", "  spillway job list --kind import"})
@@ -46,7 +46,7 @@ public final class JobCommand extends ConsoleCommand {
 
     @Command(description = "Shows a job's progress, rate, time left and findings.", footer = {"%nExample:",
             "  spillway job show repair"})
-    int show(@Parameters(index = "0", paramLabel = "JOB", description = JOB) String id,
+    int show(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (TransferWatch watch = new TransferWatch(appliance, err())) {
             report(watch.call(JobCalls.show(id)), watch, answer);
@@ -57,13 +57,13 @@ public final class JobCommand extends ConsoleCommand {
     @Command(name = "wait", description = {"Waits for the end of a job, and shows its result.",
             "Exits with 0 if the job has succeeded, with 4 if it is done with errors, and otherwise with 1."}, footer = {
                     "%nExample:", "  spillway job wait evacuation:old --timeout 12h"})
-    int await(@Parameters(index = "0", paramLabel = "JOB", description = JOB) String id,
+    int await(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Option(names = "--timeout", paramLabel = "DURATION", converter = Waiting.DurationConverter.class, description = "The timeout for waiting, such as 30m (default: no limit).") Optional<Duration> timeout,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (TransferWatch watch = new TransferWatch(appliance, err())) {
             Call<BackgroundJobAnswer> call = JobCalls.show(id);
             BackgroundJobAnswer job = watch.poll(watch.call(call), call,
-                    now -> now.ended() || now.state().equals("ready"), JobReport::progress, () -> POLL_AS_IF_LEFT,
+                    now -> now.ended() || now.state().equals("ready"), JobReport::progress, () -> ASSUMED_REMAINING_TIME,
                     timeout);
             report(job, watch, answer);
             return switch (job.state()) {
@@ -92,8 +92,8 @@ public final class JobCommand extends ConsoleCommand {
     }
 
     @Command(description = "Lists what an import or export has skipped or changed, up to 5,000 names of each kind.", footer = {
-            "%nExample:", "  spillway job findings " + TransfersCommand.ID})
-    int findings(@Parameters(index = "0", paramLabel = "JOB", description = JOB) String id,
+            "%nExample:", "  spillway job findings " + TransfersCommand.EXAMPLE_ID})
+    int findings(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             if (!isTransfer(client.call(JobCalls.show(id)))) {
@@ -106,14 +106,14 @@ public final class JobCommand extends ConsoleCommand {
     }
 
     @Command(description = "Pauses a job until it is resumed.", footer = {"%nExample:", "  spillway job pause repair"})
-    int pause(@Parameters(index = "0", paramLabel = "JOB", description = JOB) String id,
+    int pause(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return print(JobCalls.control(id, "pause"), appliance, answer);
     }
 
     @Command(description = "Resumes a paused job, or starts one whose plan is ready.", footer = {"%nExample:",
             "  spillway job resume repair"})
-    int resume(@Parameters(index = "0", paramLabel = "JOB", description = JOB) String id,
+    int resume(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return print(JobCalls.control(id, "resume"), appliance, answer);
     }
@@ -121,7 +121,7 @@ public final class JobCommand extends ConsoleCommand {
     @Command(description = {"Cancels a job. What it has done stays.",
             "It also ends the alarm about a failed import or export."}, footer = {"%nExample:",
                     "  spillway job cancel evacuation:old"})
-    int cancel(@Parameters(index = "0", paramLabel = "JOB", description = JOB) String id,
+    int cancel(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return print(JobCalls.control(id, "cancel"), appliance, answer);
     }
@@ -129,7 +129,7 @@ public final class JobCommand extends ConsoleCommand {
     @Command(description = {"Sets the rate limit of an import, export or upkeep job.",
             "For jobs that use a target, see \"spillway target limit\"."}, footer = {"%nExamples:",
                     "  spillway job limit repair 20MiB/s", "  spillway job limit repair default"})
-    int limit(@Parameters(index = "0", paramLabel = "JOB", description = JOB) String id,
+    int limit(@Parameters(index = "0", paramLabel = "JOB", description = JOB_HELP) String id,
             @Parameters(index = "1", paramLabel = "RATE", converter = LimitConverter.class, description = "Such as 20MiB/s, or default. Upkeep jobs apply it on each node.") long rate,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return print(JobCalls.limit(id, rate), appliance, answer);

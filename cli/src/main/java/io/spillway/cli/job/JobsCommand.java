@@ -29,16 +29,16 @@ import picocli.CommandLine.Parameters;
                 "%nExamples:", "  spillway jobs", "  spillway jobs pause repair", "  spillway jobs pace repair 20MiB"})
 public final class JobsCommand extends ClientCommand {
     /** This many characters are enough to distinguish node IDs. */
-    private static final int ID = 8;
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
+    private static final int SHORT_ID_LENGTH = 8;
+    private static final DateTimeFormatter TIME_FORMAT = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm")
             .withZone(ZoneId.systemDefault());
 
     @Override
     public Integer call() throws Exception {
-        return answer.show(appliance, ClusterCalls.jobs(), jobs -> text(List.of(jobs)));
+        return answer.show(appliance, ClusterCalls.jobs(), jobs -> formatJobs(List.of(jobs)));
     }
 
-    private static String text(List<JobAnswer> jobs) {
+    private static String formatJobs(List<JobAnswer> jobs) {
         TextTable table = new TextTable("JOB", "NODE", "STATE", "SEEN", "WRITTEN", "WAITING", "LOST");
         for (JobAnswer job : jobs) {
             String limit = job.bytesPerSecond() == 0 ? "" : ", at " + new DataSize(job.bytesPerSecond()) + "/s";
@@ -46,8 +46,8 @@ public final class JobsCommand extends ClientCommand {
                 table.add(job.job(), "-", "nothing to do yet" + limit, "-", "-", "-", "-");
             }
             for (NodeRun run : job.runs()) {
-                table.add(job.job(), run.node().substring(0, ID),
-                        (run.ended() != null ? "done " + TIME.format(run.ended()) : job.paused() ? "paused" : "runs")
+                table.add(job.job(), run.node().substring(0, SHORT_ID_LENGTH),
+                        (run.ended() != null ? "done " + TIME_FORMAT.format(run.ended()) : job.paused() ? "paused" : "runs")
                                 + limit,
                         run.count("examined"), run.count("made") + run.count("replaced"),
                         run.count("waiting") + run.count("leaving"), run.count("lost") + run.count("damaged"));
@@ -56,10 +56,10 @@ public final class JobsCommand extends ClientCommand {
         // Only the leader runs this job, so the runs of other nodes are outdated.
         return table
                 + jobs.stream().filter(job -> job.job().equals("encrypt")).flatMap(job -> job.runs().stream())
-                        .max(Comparator.comparing(NodeRun::begun)).map(JobsCommand::unencrypted).orElse("");
+                        .max(Comparator.comparing(NodeRun::begun)).map(JobsCommand::unencryptedNotice).orElse("");
     }
 
-    private static String unencrypted(NodeRun run) {
+    private static String unencryptedNotice(NodeRun run) {
         long versioned = run.count("versioned");
         long tiered = run.count("tiered");
         return (versioned == 0
@@ -76,14 +76,14 @@ public final class JobsCommand extends ClientCommand {
             "  spillway jobs pause repair"})
     int pause(@Parameters(paramLabel = "JOB", description = "repair, verify, balance or encrypt") String job,
             @Mixin ApplianceOptions appliance) throws Exception {
-        return order(job, Map.of("paused", true), appliance, job + " is paused until: spillway jobs resume " + job);
+        return configureJob(job, Map.of("paused", true), appliance, job + " is paused until: spillway jobs resume " + job);
     }
 
     @Command(name = "resume", description = "Resumes a paused job.", footer = {"%nExample:",
             "  spillway jobs resume repair"})
     int resume(@Parameters(paramLabel = "JOB", description = "repair, verify, balance or encrypt") String job,
             @Mixin ApplianceOptions appliance) throws Exception {
-        return order(job, Map.of("paused", false), appliance, job + " is resumed");
+        return configureJob(job, Map.of("paused", false), appliance, job + " is resumed");
     }
 
     @Command(name = "pace", description = "Sets a job's read rate limit, in bytes per second on each node.", footer = {
@@ -91,13 +91,13 @@ public final class JobsCommand extends ClientCommand {
     int pace(@Parameters(paramLabel = "JOB", description = "repair, verify, balance or encrypt") String job,
             @Parameters(paramLabel = "BYTES", converter = SizeConverter.class, description = "Such as 20MiB; 0B for the job's default.") DataSize pace,
             @Mixin ApplianceOptions appliance) throws Exception {
-        return order(job, Map.of("bytesPerSecond", pace.bytes()), appliance,
+        return configureJob(job, Map.of("bytesPerSecond", pace.bytes()), appliance,
                 job + (pace.bytes() == 0
                         ? " runs at its default rate"
                         : " reads at most " + pace + " a second on each node"));
     }
 
-    private int order(String job, Map<String, Object> order, ApplianceOptions appliance, String done)
+    private int configureJob(String job, Map<String, Object> order, ApplianceOptions appliance, String done)
             throws Exception {
         try (AdminClient client = appliance.connect()) {
             client.execute(ClusterCalls.configureJob(job, order));

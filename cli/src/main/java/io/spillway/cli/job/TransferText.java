@@ -19,7 +19,7 @@ import io.spillway.cluster.api.text.Plural;
 /** Imports and exports as the command line prints them. */
 public final class TransferText {
     /** A report lists this many names per kind; {@code spillway job findings} lists the rest. */
-    private static final int EXAMPLES = 5;
+    private static final int MAX_EXAMPLES = 5;
 
     private TransferText() {}
 
@@ -27,20 +27,20 @@ public final class TransferText {
         Plan plan = job.plan();
         StringBuilder text = new StringBuilder("Plan: %s %s to %s%n".formatted(job.kind(), Shell.quote(job.source()),
                 Shell.quote(job.destination())));
-        row(text, "source", new Volume(plan.objects(), plan.bytes())
+        appendRow(text, "source", new Volume(plan.objects(), plan.bytes())
                 + (plan.deleteMarkers() > 0
                         ? ", including " + Plural.count(plan.deleteMarkers(), "delete marker")
                         : ""));
-        row(text, "new", plan.added());
-        rowIfAny(text, "changed", plan.changed());
-        rowIfAny(text, "unchanged", plan.unchanged());
-        row(text, "time", "about " + ActivityAnswer.time(plan.seconds()) + ", " + plan.assumption());
+        appendRow(text, "new", plan.added());
+        appendRowIfNonzero(text, "changed", plan.changed());
+        appendRowIfNonzero(text, "unchanged", plan.unchanged());
+        appendRow(text, "time", "about " + ActivityAnswer.time(plan.seconds()) + ", " + plan.assumption());
         plan.rules()
-                .forEach(rule -> row(text, "next run", "rule \"%s/%s\" %s %s%s".formatted(rule.policy(), rule.rule(),
+                .forEach(rule -> appendRow(text, "next run", "rule \"%s/%s\" %s %s%s".formatted(rule.policy(), rule.rule(),
                         rule.target() == null ? "EXPIRES" : "moves", new Volume(rule.objects(), rule.bytes()),
                         rule.target() == null ? "" : " to " + rule.target())));
         if (plan.rules().isEmpty() && job.kind().equals("import")) {
-            row(text, "next run", "no rule in force moves or expires anything");
+            appendRow(text, "next run", "no rule in force moves or expires anything");
         }
         if (!plan.rules().isEmpty()) {
             text.append("Rules act at their next run; spillway policy run NAME starts one at once.\n");
@@ -82,18 +82,18 @@ public final class TransferText {
                         ? ""
                         : (job.problems() > 0 ? ", but " : ", and ") + job.verdict()));
         if (!job.isOver() && !job.state().equals("ready")) {
-            row(text, "progress", progress(job));
+            appendRow(text, "progress", progress(job));
         }
-        row(text, "copied", job.progress().copied());
-        rowIfAny(text, "unchanged", job.progress().unchanged());
+        appendRow(text, "copied", job.progress().copied());
+        appendRowIfNonzero(text, "unchanged", job.progress().unchanged());
         Report report = job.report();
         if (report != null && job.state().equals("done")) {
-            row(text, "compared", report.source());
-            row(text, "identical", report.identical());
-            row(text, "different", report.different());
-            rowIfAny(text, "expired", report.expired());
+            appendRow(text, "compared", report.source());
+            appendRow(text, "identical", report.identical());
+            appendRow(text, "different", report.different());
+            appendRowIfNonzero(text, "expired", report.expired());
             if (report.extra().objects() > 0) {
-                row(text, "extra", report.extra() + ", only in the bucket");
+                appendRow(text, "extra", report.extra() + ", only in the bucket");
             }
         }
         return text.toString();
@@ -114,10 +114,10 @@ public final class TransferText {
         for (FindingCount count : job.findings()) {
             text.append(
                     "%s %s (%,d)%n".formatted(count.problem() ? "Problem:" : "Note:", count.outcome(), count.count()));
-            names.stream().filter(finding -> finding.kind().equals(count.kind())).limit(EXAMPLES)
-                    .forEach(finding -> text.append("  ").append(named(finding)).append('\n'));
+            names.stream().filter(finding -> finding.kind().equals(count.kind())).limit(MAX_EXAMPLES)
+                    .forEach(finding -> text.append("  ").append(formatFinding(finding)).append('\n'));
         }
-        if (job.findings().stream().anyMatch(count -> count.count() > EXAMPLES) && !job.state().equals("ready")) {
+        if (job.findings().stream().anyMatch(count -> count.count() > MAX_EXAMPLES) && !job.state().equals("ready")) {
             text.append("All names: spillway job findings ").append(job.transfer()).append('\n');
         }
         return text.toString();
@@ -125,11 +125,11 @@ public final class TransferText {
 
     /** Formats the findings, one per line. */
     public static String findings(List<FindingAnswer> findings) {
-        return findings.stream().map(finding -> "%-14s %s%n".formatted(finding.kind(), named(finding)))
+        return findings.stream().map(finding -> "%-14s %s%n".formatted(finding.kind(), formatFinding(finding)))
                 .collect(Collectors.joining());
     }
 
-    private static String named(FindingAnswer finding) {
+    private static String formatFinding(FindingAnswer finding) {
         return Shell.quote(finding.name())
                 + (finding.detail().isEmpty() ? "" : " (" + finding.detail().replaceAll("\\s", " ") + ")");
     }
@@ -146,13 +146,13 @@ public final class TransferText {
                 .map(job -> Paragraph.of(job.transfer() + ": " + job.problem())).collect(Collectors.joining());
     }
 
-    private static void row(StringBuilder text, String name, Object value) {
+    private static void appendRow(StringBuilder text, String name, Object value) {
         text.append("  %-11s %s%n".formatted(name, value));
     }
 
-    private static void rowIfAny(StringBuilder text, String name, Volume volume) {
+    private static void appendRowIfNonzero(StringBuilder text, String name, Volume volume) {
         if (volume.objects() > 0) {
-            row(text, name, volume);
+            appendRow(text, name, volume);
         }
     }
 }

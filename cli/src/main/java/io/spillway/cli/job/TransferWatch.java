@@ -23,7 +23,7 @@ import io.spillway.cli.text.Progress;
 
 /** Follows a job, also through a restart of the appliance or a change of its leader. */
 public final class TransferWatch implements AutoCloseable {
-    private static final Duration RECONNECT_WITHIN = Duration.ofSeconds(30);
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(30);
     private static final int UNAVAILABLE = 503;
 
     private final ApplianceOptions appliance;
@@ -44,33 +44,33 @@ public final class TransferWatch implements AutoCloseable {
         return client.call(call);
     }
 
-    public TransferAnswer until(TransferAnswer first, Predicate<TransferAnswer> over, Optional<Duration> limit)
+    public TransferAnswer until(TransferAnswer first, Predicate<TransferAnswer> isDone, Optional<Duration> limit)
             throws Exception {
         ActivityWatch watch = activity(first);
-        return poll(first, TransferCalls.show(first.transfer()), over, job -> {
+        return poll(first, TransferCalls.show(first.transfer()), isDone, job -> {
             String measured = job.phase().equals("copy") && job.problem() == null ? watch.progress() : "";
             return measured.isEmpty()
                     ? TransferText.progress(job)
                     : "%,d of %,d objects%s".formatted(job.progress().done().objects(), job.plan().objects(), measured);
-        }, watch::left, limit);
+        }, watch::remainingTime, limit);
     }
 
     /** Polls until the condition holds or the limit is over, and returns the last answer. */
-    public <T> T poll(T first, Call<T> next, Predicate<T> over, Function<T, String> howFar, Supplier<Duration> left,
+    public <T> T poll(T first, Call<T> next, Predicate<T> isDone, Function<T, String> progressText, Supplier<Duration> left,
             Optional<Duration> limit) throws Exception {
         long begun = System.nanoTime();
         long answered = begun;
         T job = first;
         try (Progress progress = new Progress(err)) {
-            while (!over.test(job) && limit.filter(most -> System.nanoTime() - begun > most.toNanos()).isEmpty()) {
-                progress.say(howFar.apply(job));
-                Thread.sleep(Waiting.interval(Duration.ofNanos(System.nanoTime() - begun), left.get()));
+            while (!isDone.test(job) && limit.filter(most -> System.nanoTime() - begun > most.toNanos()).isEmpty()) {
+                progress.update(progressText.apply(job));
+                Thread.sleep(Waiting.pollInterval(Duration.ofNanos(System.nanoTime() - begun), left.get()));
                 try {
                     job = call(next);
                     answered = System.nanoTime();
                 } catch (UnreachableException | RefusedException e) {
                     if (e instanceof RefusedException refused && refused.status() != UNAVAILABLE
-                            || System.nanoTime() - answered > RECONNECT_WITHIN.toNanos()) {
+                            || System.nanoTime() - answered > RECONNECT_TIMEOUT.toNanos()) {
                         throw e;
                     }
                     reconnect();

@@ -49,7 +49,7 @@ public final class HistoryCommand extends ConsoleCommand {
             "  spillway bucket history list photos --as-of 2h --prefix 2026/"})
     int list(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Option(names = "--as-of", required = true, paramLabel = "TIME", converter = MomentConverter.class, description = "The moment, "
-                    + MomentConverter.FORMS + ".") Instant moment,
+                    + MomentConverter.FORMATS_HELP + ".") Instant moment,
             @Option(names = "--prefix", paramLabel = "TEXT", defaultValue = "", description = "The folder, with its final slash.") String prefix,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         Map<String, String> query = new HashMap<>(Map.of("asOf", moment.toString(), "prefix", prefix));
@@ -95,7 +95,7 @@ public final class HistoryCommand extends ConsoleCommand {
                     "  spillway bucket history purge photos --before 0s"})
     int purge(@Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.") String bucket,
             @Option(names = "--before", required = true, paramLabel = "TIME", converter = MomentConverter.class, description = "The time, "
-                    + MomentConverter.FORMS + ".") Instant before,
+                    + MomentConverter.FORMATS_HELP + ".") Instant before,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer)
             throws Exception {
         try (AdminClient client = appliance.connect()) {

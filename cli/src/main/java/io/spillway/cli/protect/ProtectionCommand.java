@@ -91,7 +91,7 @@ public final class ProtectionCommand extends ConsoleCommand implements Callable<
         }
         text.append(row("history", history.since() == null
                 ? "turned off"
-                : (history.seconds() == 0 ? "" : DurationText.written(Duration.ofSeconds(history.seconds())) + "; ")
+                : (history.seconds() == 0 ? "" : DurationText.format(Duration.ofSeconds(history.seconds())) + "; ")
                         + "reaches back to "
                         + history.since()))
                 .append(row("set aside",

@@ -34,7 +34,7 @@ public final class RollbackCommand extends ConsoleCommand implements Callable<In
     @Parameters(index = "0", paramLabel = "BUCKET", description = "The bucket.")
     private String bucket = "";
     @Option(names = "--to", required = true, paramLabel = "TIME", converter = MomentConverter.class, description = "The moment, "
-            + MomentConverter.FORMS + ".")
+            + MomentConverter.FORMATS_HELP + ".")
     private Instant to = Instant.EPOCH;
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.")
     private Optional<String> prefix = Optional.empty();
@@ -57,7 +57,7 @@ public final class RollbackCommand extends ConsoleCommand implements Callable<In
         prefix.ifPresent(text -> wanted.put("prefix", text));
         key.ifPresent(text -> wanted.put("key", text));
         try (TransferWatch watch = new TransferWatch(appliance, err())) {
-            RollbackAnswer plan = until(watch, watch.call(ProtectionCalls.plan(wanted)), "planning", Optional.empty());
+            RollbackAnswer plan = waitWhileInState(watch, watch.call(ProtectionCalls.plan(wanted)), "planning", Optional.empty());
             if (!plan.state().equals("ready")) {
                 throw new RefusedException("the rollback could not be planned: "
                         + Objects.requireNonNullElse(plan.problem(), plan.state()));
@@ -67,7 +67,7 @@ public final class RollbackCommand extends ConsoleCommand implements Callable<In
                 answer.print(AdminClient.write(plan), () -> RollbackText.plan(plan) + "Nothing was changed.\n");
                 return plan.planned().gone() == 0 ? ExitCode.DONE : ExitCode.PARTLY;
             }
-            answer.preface(RollbackText.plan(plan));
+            answer.printNotice(RollbackText.plan(plan));
             try {
                 confirmation.require(
                         "Clients will see the earlier contents. What is newer is set aside for a week at least.");
@@ -80,13 +80,13 @@ public final class RollbackCommand extends ConsoleCommand implements Callable<In
     }
 
     private int run(TransferWatch watch, RollbackAnswer started) throws Exception {
-        if (!waiting.wanted()) {
+        if (!waiting.isRequested()) {
             answer.print(AdminClient.write(started),
                     () -> "The rollback has started. Follow it with: spillway job wait " + started.id() + "\n");
             return ExitCode.DONE;
         }
-        RollbackAnswer job = until(watch, started, "running",
-                Optional.of(Duration.ofNanos(waiting.end() - System.nanoTime())));
+        RollbackAnswer job = waitWhileInState(watch, started, "running",
+                Optional.of(Duration.ofNanos(waiting.deadlineNanos() - System.nanoTime())));
         answer.print(AdminClient.write(job), () -> RollbackText.result(job));
         if (!job.state().equals("done")) {
             throw new RefusedException(
@@ -96,7 +96,7 @@ public final class RollbackCommand extends ConsoleCommand implements Callable<In
         return job.done().gone() + job.done().skipped() == 0 ? ExitCode.DONE : ExitCode.PARTLY;
     }
 
-    private static RollbackAnswer until(TransferWatch watch, RollbackAnswer first, String past,
+    private static RollbackAnswer waitWhileInState(TransferWatch watch, RollbackAnswer first, String past,
             Optional<Duration> limit)
             throws Exception {
         return watch.poll(first, ProtectionCalls.rollback(first.id()), now -> !now.state().equals(past),

@@ -10,10 +10,10 @@ public final class Paragraph {
     private Paragraph() {}
 
     /** Wraps each line of the text that is too long. */
-    public static String fitted(String text) {
+    public static String wrapLongLines(String text) {
         return text.lines().allMatch(Paragraph::fits)
                 ? text
-                : text.lines().map(Paragraph::fittedLine).collect(Collectors.joining());
+                : text.lines().map(Paragraph::wrapLine).collect(Collectors.joining());
     }
 
     /**
@@ -25,7 +25,7 @@ public final class Paragraph {
                 || line.contains(" /") || line.contains(" '/");
     }
 
-    private static String fittedLine(String line) {
+    private static String wrapLine(String line) {
         int indent = line.length() - line.stripLeading().length();
         return fits(line) ? line + "\n" : of(" ".repeat(indent), " ".repeat(indent) + INDENT, line);
     }
@@ -36,13 +36,13 @@ public final class Paragraph {
     }
 
     /** Wraps text after a prefix, and indents later lines by the prefix's width. */
-    public static String of(String mark, String text) {
-        return of(mark, " ".repeat(mark.length()), text);
+    public static String of(String prefix, String text) {
+        return of(prefix, " ".repeat(prefix.length()), text);
     }
 
-    private static String of(String mark, String indent, String text) {
-        StringBuilder lines = new StringBuilder(mark);
-        int begin = mark.length();
+    private static String of(String prefix, String indent, String text) {
+        StringBuilder lines = new StringBuilder(prefix);
+        int begin = prefix.length();
         int column = begin;
         for (String word : text.strip().split("\\s+", -1)) {
             if (column > begin && column + 1 + word.length() > WIDTH) {

@@ -10,14 +10,14 @@ import java.util.Optional;
  * standard error, so that the output can be piped.
  */
 public final class Progress implements AutoCloseable {
-    private static final Duration PLAIN_EVERY = Duration.ofSeconds(15);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(15);
     /** A command that finishes sooner logs no progress. */
-    private static final Duration PLAIN_FIRST = Duration.ofSeconds(3);
+    private static final Duration FIRST_LOG_DELAY = Duration.ofSeconds(3);
 
     private final PrintWriter err;
     private final boolean terminal;
     private String shown = "";
-    private long said = System.nanoTime() - PLAIN_EVERY.minus(PLAIN_FIRST).toNanos();
+    private long lastLoggedNanos = System.nanoTime() - LOG_INTERVAL.minus(FIRST_LOG_DELAY).toNanos();
 
     public Progress(PrintWriter err) {
         this(err, Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent());
@@ -29,16 +29,16 @@ public final class Progress implements AutoCloseable {
     }
 
     /** Shows the text if it has changed. A terminal shows only its last line; a log gets all lines joined. */
-    public void say(String lines) {
+    public void update(String lines) {
         String text = terminal ? lines.substring(lines.lastIndexOf('\n') + 1) : lines.replace("\n", "; ");
         if (text.equals(shown)) {
             return;
         }
         if (terminal) {
             err.print("\r" + text + " ".repeat(Math.max(0, shown.length() - text.length())));
-        } else if (System.nanoTime() - said >= PLAIN_EVERY.toNanos()) {
+        } else if (System.nanoTime() - lastLoggedNanos >= LOG_INTERVAL.toNanos()) {
             err.println(text);
-            said = System.nanoTime();
+            lastLoggedNanos = System.nanoTime();
         } else {
             return;
         }

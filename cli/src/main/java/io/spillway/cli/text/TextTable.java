@@ -26,7 +26,7 @@ public final class TextTable {
 
     @Override
     public String toString() {
-        List<List<Integer>> lines = lines();
+        List<List<Integer>> lines = layOutColumns();
         StringBuilder text = new StringBuilder();
         for (List<String> row : rows) {
             for (List<Integer> columns : lines) {
@@ -45,7 +45,7 @@ public final class TextTable {
     }
 
     /** Returns the column indexes for each output line of a row. */
-    private List<List<Integer>> lines() {
+    private List<List<Integer>> layOutColumns() {
         List<List<Integer>> lines = new ArrayList<>(List.of(new ArrayList<>()));
         int used = 0;
         for (int column = 0; column < rows.getFirst().size(); column++) {

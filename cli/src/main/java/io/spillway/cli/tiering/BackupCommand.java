@@ -24,7 +24,7 @@ import static io.spillway.cluster.api.text.Plural.count;
                 "%nExamples:", "  spillway backup create --to archive"})
 public final class BackupCommand extends ClientCommand {
     /** The timeout is nominal, because the appliance ends every backup, even if the target is unreachable. */
-    private static final Duration LONGEST = Duration.ofDays(30);
+    private static final Duration TIMEOUT = Duration.ofDays(30);
 
     @Option(names = "--to", required = true, paramLabel = "TARGET", description = "The target.")
     private String target = "";
@@ -35,12 +35,12 @@ public final class BackupCommand extends ClientCommand {
             BackupAnswer begun = client.call(TargetCalls.startBackup(target));
             ActivityWatch watch = new ActivityWatch(client, one -> one.run().equals(begun.backup()));
             BackupAnswer result = Waiting.until(now -> !now.state().equals("running"),
-                    System.nanoTime() + LONGEST.toNanos(), begun,
+                    System.nanoTime() + TIMEOUT.toNanos(), begun,
                     () -> client.call(TargetCalls.backup(begun.backup())),
                     now -> "%,d buckets sent, %,d unchanged, %s so far".formatted(now.sent(), now.unchanged(),
                             new DataSize(now.bytes())),
                     watch, err());
-            answer.print(AdminClient.write(result), () -> text(result) + watch.summary());
+            answer.print(AdminClient.write(result), () -> formatResult(result) + watch.summary());
             if (result.problem() != null) {
                 throw new RefusedException("the backup ended early: " + result.problem());
             }
@@ -48,7 +48,7 @@ public final class BackupCommand extends ClientCommand {
         }
     }
 
-    private static String text(BackupAnswer backup) {
+    private static String formatResult(BackupAnswer backup) {
         StringBuilder text = new StringBuilder("target %s: %s sent, %d unchanged, %s%n".formatted(
                 backup.target(), count(backup.sent(), "bucket"), backup.unchanged(), new DataSize(backup.bytes())));
         backup.failures().forEach(failure -> text

@@ -36,19 +36,19 @@ public record BillReport(BillAnswer bill) {
                     line.hours() == null ? "" : "%.1f".formatted(line.hours()), money(line, line.oneOff()), money(line,
                             line.firstYear()),
                     line.staying() == null ? "" : "%,.2f".formatted(sum(line.staying())),
-                    pays(line), does(line)));
+                    formatBreakEven(line), formatAction(line)));
             text.append(rules).append('\n').append(Paragraph.of("by month: ", months())).append('\n');
         }
         if (!bill.comparison().isEmpty()) {
             TextTable offers = new TextTable("TARGET", "PLACE", "ONCE", "FIRST YEAR", "READS");
             bill.comparison().forEach(offer -> offers.add(row(offer).toArray()));
-            text.append(Paragraph.of(compared())).append(offers).append('\n');
+            text.append(Paragraph.of(comparisonCaption())).append(offers).append('\n');
         }
         bill.warnings().forEach(warning -> text.append(Paragraph.of("- ", warning)));
-        return text.append(bill.warnings().isEmpty() ? "" : "\n").append(Paragraph.of(source())).toString();
+        return text.append(bill.warnings().isEmpty() ? "" : "\n").append(Paragraph.of(formatPriceSources())).toString();
     }
 
-    private String compared() {
+    private String comparisonCaption() {
         return "The same policy in each provider's cheapest classes, in " + bill.currency() + ", without upkeep ("
                 + bill.comparison().stream().map(BillAnswer.Offer::prices).distinct().sorted()
                         .collect(Collectors.joining("; "))
@@ -56,14 +56,14 @@ public record BillReport(BillAnswer bill) {
     }
 
     private static List<String> row(BillAnswer.Offer offer) {
-        return List.of(offer.target(), offer.place(), Money.of(offer.oneOff()).cents(),
-                Money.of(offer.firstYear()).cents(), offer.reads());
+        return List.of(offer.target(), offer.place(), Money.of(offer.oneOff()).formatWithCents(),
+                Money.of(offer.firstYear()).formatWithCents(), offer.reads());
     }
 
     private String comparisonHtml() {
         return bill.comparison().isEmpty()
                 ? ""
-                : "<h2>By provider</h2>\n<p>" + escaped(compared())
+                : "<h2>By provider</h2>\n<p>" + escapeHtml(comparisonCaption())
                         + "</p>\n<table><tr><th>Target<th class=n>Place<th class=n>Once<th class=n>First year<th>Reads</tr>\n"
                         + bill.comparison().stream().map(offer -> cells(row(offer))).collect(Collectors.joining("\n"))
                         + "</table>";
@@ -93,8 +93,8 @@ public record BillReport(BillAnswer bill) {
         }
 
         String html() {
-            return "<p>" + escaped(sentence) + "</p>" + caveats.stream()
-                    .map(caveat -> "<li>" + escaped(caveat) + "</li>").collect(Collectors.joining("", "<ul>", "</ul>"));
+            return "<p>" + escapeHtml(sentence) + "</p>" + caveats.stream()
+                    .map(caveat -> "<li>" + escapeHtml(caveat) + "</li>").collect(Collectors.joining("", "<ul>", "</ul>"));
         }
     }
 
@@ -107,7 +107,7 @@ public record BillReport(BillAnswer bill) {
         return line.rule() == null ? "all" : line.rule();
     }
 
-    private static String does(Line line) {
+    private static String formatAction(Line line) {
         return line.action() == null ? "" : line.action() + (line.place() == null ? "" : " (" + line.place() + ")");
     }
 
@@ -129,12 +129,12 @@ public record BillReport(BillAnswer bill) {
                         ? "With protection, that"
                         : "That",
                 amount(total, total.oneOff()), amount(total, total.firstYear()))
-                + staying(total) + unread();
+                + formatBaselineCost(total) + incompleteNotice();
         return List.of(Figure.amounts(amounts, bill.caveats()), new Figure(cost, Caveat.about("cost", bill.caveats())),
                 Figure.finish(bill.finishes(), bill.caveats()));
     }
 
-    private String unread() {
+    private String incompleteNotice() {
         Unread unread = bill.unread();
         if (unread == null) {
             return "";
@@ -150,7 +150,7 @@ public record BillReport(BillAnswer bill) {
         return line.rule() == null ? bill.rules().stream().allMatch(Line::complete) : line.complete();
     }
 
-    private String staying(Line total) {
+    private String formatBaselineCost(Line total) {
         if (total.staying() == null || total.objects() == 0) {
             return "";
         }
@@ -170,7 +170,7 @@ public record BillReport(BillAnswer bill) {
         return count == 1 ? "a month" : count + " months";
     }
 
-    private String pays(Line line) {
+    private String formatBreakEven(Line line) {
         if (line.staying() == null) {
             return "";
         }
@@ -182,7 +182,7 @@ public record BillReport(BillAnswer bill) {
                 + " " + bill.currency();
     }
 
-    private String source() {
+    private String formatPriceSources() {
         return bill.prices().isEmpty()
                 ? "No prices are known."
                 : "Prices: " + String.join("; ", bill.prices()) + ", in " + bill.currency() + ", without tax.";
@@ -193,7 +193,7 @@ public record BillReport(BillAnswer bill) {
     }
 
     private static String money(Line line, double amount) {
-        return new Money(amount, line.complete()).cents();
+        return new Money(amount, line.complete()).formatWithCents();
     }
 
     private String amount(Line line, double amount) {
@@ -213,9 +213,9 @@ public record BillReport(BillAnswer bill) {
         String rules = lines().stream().map(line -> cells(List.of(name(line), "%,d".formatted(line.objects()),
                 new DataSize(line.bytes()).toString(), money(line, line.oneOff()), money(line, line.firstYear()), line
                         .staying() == null ? "" : "%,.2f".formatted(sum(line.staying())),
-                pays(line), does(line))))
+                formatBreakEven(line), formatAction(line))))
                 .collect(Collectors.joining("\n"));
-        String traps = bill.warnings().stream().map(warning -> "<li>" + escaped(warning) + "</li>").collect(Collectors
+        String warnings = bill.warnings().stream().map(warning -> "<li>" + escapeHtml(warning) + "</li>").collect(Collectors
                 .joining("\n"));
         return """
                 <!doctype html>
@@ -243,19 +243,19 @@ public record BillReport(BillAnswer bill) {
                 </html>
                 """
                 .formatted(figures().stream().map(Figure::html).collect(Collectors.joining("\n")), rules,
-                        comparisonHtml(), escaped(bill.currency()), bars, traps.isEmpty()
+                        comparisonHtml(), escapeHtml(bill.currency()), bars, warnings.isEmpty()
                                 ? ""
-                                : "<h2>Warnings</h2>\n<ul>\n" + traps + "\n</ul>",
-                        escaped(source()));
+                                : "<h2>Warnings</h2>\n<ul>\n" + warnings + "\n</ul>",
+                        escapeHtml(formatPriceSources()));
     }
 
     private static String cells(List<String> cells) {
         return IntStream.range(0, cells.size()).mapToObj(cell -> (cell == 0 || cell == cells.size() - 1
                 ? "<td>"
-                : "<td class=n>") + escaped(cells.get(cell))).collect(Collectors.joining("", "<tr>", "</tr>"));
+                : "<td class=n>") + escapeHtml(cells.get(cell))).collect(Collectors.joining("", "<tr>", "</tr>"));
     }
 
-    private static String escaped(String text) {
+    private static String escapeHtml(String text) {
         return text.replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;").replace("\"", "&quot;");
     }
 }

@@ -19,29 +19,29 @@ import picocli.CommandLine.Mixin;
 public final class CacheCommand extends ClientCommand {
     @Override
     public Integer call() throws Exception {
-        return answer.show(appliance, ClusterCalls.cache(), CacheCommand::text);
+        return answer.show(appliance, ClusterCalls.cache(), CacheCommand::formatCache);
     }
 
-    private static String text(CacheAnswer cache) {
+    private static String formatCache(CacheAnswer cache) {
         TextTable table = new TextTable("TARGET", "HITS", "FROM CACHE", "MISSES", "FROM TARGET", "SAVED");
         for (CacheAnswer.TargetReads reads : cache.targets()) {
             table.add(reads.target(), reads.hits(), new DataSize(reads.hitBytes()), reads.misses(),
                     new DataSize(reads.missBytes()),
                     reads.saved() == null
                             ? "no price"
-                            : new Money(reads.saved(), true).text(String.valueOf(reads.currency())));
+                            : new Money(reads.saved(), true).format(String.valueOf(reads.currency())));
         }
         return (cache.capacityBytes() == 0
                 ? "The read cache is off: tier.cache-size is 0B, or the data directory's disk has less than 1 GiB free.\n"
                 : "The read cache holds " + new DataSize(cache.bytes()) + " of " + new DataSize(cache.capacityBytes())
                         + ".\n")
-                + silent(cache)
+                + unreachableNodesNotice(cache)
                 + (cache.targets().isEmpty()
                         ? "No client of this namespace has read from a cloud target since the start.\n"
                         : "Client reads since the start:\n" + table);
     }
 
-    private static String silent(CacheAnswer cache) {
+    private static String unreachableNodesNotice(CacheAnswer cache) {
         return cache.silentNodes() == 0
                 ? ""
                 : Plural.count(cache.silentNodes(), "node") + " did not answer; see: spillway cluster status\n";
@@ -54,7 +54,7 @@ public final class CacheCommand extends ClientCommand {
             CacheAnswer cache = client.call(ClusterCalls.clearCache());
             out().print(cache.silentNodes() == 0
                     ? "The read cache is empty.\n"
-                    : silent(cache) + "The caches of the others are empty.\n");
+                    : unreachableNodesNotice(cache) + "The caches of the others are empty.\n");
             out().flush();
             return cache.silentNodes() == 0 ? ExitCode.DONE : ExitCode.PARTLY;
         }

@@ -25,29 +25,29 @@ import picocli.CommandLine.Command;
         "Scans all objects, at most once every 15 minutes."}, footer = {"%nExamples:",
                 "  spillway policy outlook", "  spillway policy outlook --json"})
 public final class OutlookCommand extends ClientCommand {
-    private static final Duration LONGEST = Duration.ofHours(1);
+    private static final Duration TIMEOUT = Duration.ofHours(1);
     private static final DateTimeFormatter DAY = DateTimeFormatter.ofPattern("d MMM yyyy", Locale.ENGLISH)
             .withZone(ZoneOffset.UTC);
 
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            Waiting.Question<BillAnswer> question = () -> client.call(PolicyCalls.outlook());
+            Waiting.Poll<BillAnswer> question = () -> client.call(PolicyCalls.outlook());
             BillAnswer bill = Waiting.until(now -> !now.state().equals("running"),
-                    System.nanoTime() + LONGEST.toNanos(),
-                    question.ask(), question, now -> "scanned %,d objects".formatted(now.looked()),
+                    System.nanoTime() + TIMEOUT.toNanos(),
+                    question.fetch(), question, now -> "scanned %,d objects".formatted(now.looked()),
                     err());
             if (!bill.state().equals("done")) {
                 throw new RefusedException("the forecast is unavailable: " + (bill.problem() == null
-                        ? "it did not finish within " + LONGEST.toHours() + " hour"
+                        ? "it did not finish within " + TIMEOUT.toHours() + " hour"
                         : bill.problem()));
             }
-            answer.print(AdminClient.write(bill), () -> text(bill));
+            answer.print(AdminClient.write(bill), () -> formatOutlook(bill));
             return ExitCode.DONE;
         }
     }
 
-    private static String text(BillAnswer bill) {
+    private static String formatOutlook(BillAnswer bill) {
         TextTable weeks = new TextTable("FROM", "TO", "OBJECTS", "SIZE", "EXPECTED", "RULE");
         bill.weeks().stream().sorted((one, other) -> Integer.compare(one.week(), other.week()))
                 .forEach(week -> weeks.add(week.week() == 0
@@ -61,11 +61,11 @@ public final class OutlookCommand extends ClientCommand {
                         week.policy() + ", " + week.rule()));
         return "as of " + bill.from().truncatedTo(ChronoUnit.SECONDS) + "\n\n"
                 + (bill.weeks().isEmpty() ? "No rule moves anything in the next 13 weeks.\n" : weeks.toString()) + "\n"
-                + Paragraph.of(room(bill.room()))
+                + Paragraph.of(formatCapacityForecast(bill.room()))
                 + (bill.rules().isEmpty() && bill.caveats().isEmpty() ? "" : "\n" + new BillReport(bill).text());
     }
 
-    private static String room(BillAnswer.@Nullable Room room) {
+    private static String formatCapacityForecast(BillAnswer.@Nullable Room room) {
         if (room == null || (room.weekly() == 0 && room.moving() == null)) {
             return "The last 28 days show no steady growth, so there is no capacity forecast. A bulk import does not count as growth.";
         }

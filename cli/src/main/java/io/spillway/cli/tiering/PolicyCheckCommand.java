@@ -36,25 +36,25 @@ public final class PolicyCheckCommand extends ClientCommand {
     @Override
     public Integer call() throws Exception {
         PolicyFile policy = PolicyFile.read(file);
-        String answered = targets.isPresent() ? here(policy, names(targets.get())) : there(policy);
+        String answered = targets.isPresent() ? checkOffline(policy, parseNames(targets.get())) : checkOnAppliance(policy);
         CheckAnswer found = AdminClient.read(answered, CheckAnswer.class);
-        answer.print(answered, () -> text(policy, found));
+        answer.print(answered, () -> formatResult(policy, found));
         return found.accepted() ? ExitCode.DONE : ExitCode.FAILED;
     }
 
-    private static Set<String> names(String commaSeparated) {
+    private static Set<String> parseNames(String commaSeparated) {
         return Stream.of(commaSeparated.split(",")).map(String::strip).filter(name -> !name.isEmpty())
                 .collect(Collectors.toSet());
     }
 
-    private String there(PolicyFile policy) throws Exception {
+    private String checkOnAppliance(PolicyFile policy) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            return client.json(PolicyCalls.check(policy.text()));
+            return client.json(PolicyCalls.check(policy.format()));
         }
     }
 
-    private static String here(PolicyFile policy, Set<String> targets) {
-        return AdminClient.write(switch (new PolicyChecker().check(policy.text(), targets)) {
+    private static String checkOffline(PolicyFile policy, Set<String> targets) {
+        return AdminClient.write(switch (new PolicyChecker().check(policy.format(), targets)) {
             case CheckResult.Accepted(Policy accepted) -> new CheckAnswer(true, accepted.name(),
                     accepted.rules().stream().map(Rule::name).toList(), List.of());
             case CheckResult.Rejected(List<Problem> problems) -> new CheckAnswer(false, null, List.of(),
@@ -63,7 +63,7 @@ public final class PolicyCheckCommand extends ClientCommand {
         });
     }
 
-    private static String text(PolicyFile policy, CheckAnswer found) {
+    private static String formatResult(PolicyFile policy, CheckAnswer found) {
         if (found.accepted()) {
             return "%s: policy %s is valid; %s%n".formatted(policy.path(), found.policy(),
                     found.rules().isEmpty()
@@ -75,7 +75,7 @@ public final class PolicyCheckCommand extends ClientCommand {
         return found.problems().stream().map(problem -> problem.line() == 0
                 ? policy.path() + ": " + problem.message() + "\n"
                 : new Problem(problem.line(), problem.column(), problem.message(), problem.remedy())
-                        .render(policy.path().toString(), policy.text()))
+                        .render(policy.path().toString(), policy.format()))
                 .collect(Collectors.joining());
     }
 }

@@ -43,11 +43,11 @@ import picocli.CommandLine.Parameters;
                 "  spillway policy plan archive.yaml", "  spillway policy apply archive.yaml",
                 "  spillway policy history archive"})
 public final class PolicyCommand extends ConsoleCommand {
-    private static final String NAME = "The policy's name.";
+    private static final String NAME_HELP = "The policy's name.";
     private static final String LIFECYCLES = "s3-lifecycle";
-    private static final String PAUSED = "The policy's name; s3-lifecycle for the lifecycle rules of all buckets,"
+    private static final String PAUSE_NAME_HELP = "The policy's name; s3-lifecycle for the lifecycle rules of all buckets,"
             + " s3-lifecycle:BUCKET for those of one.";
-    private static final String OF_ACCOUNT = "With s3-lifecycle: only the buckets of this account.";
+    private static final String ACCOUNT_HELP = "With s3-lifecycle: only the buckets of this account.";
     private static final DateTimeFormatter MINUTE = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm'Z'")
             .withZone(ZoneOffset.UTC);
 
@@ -59,7 +59,7 @@ public final class PolicyCommand extends ConsoleCommand {
             throws Exception {
         PolicyFile policy = PolicyFile.read(file);
         try (AdminClient client = appliance.connect()) {
-            PlanAnswer plan = change(client, Map.of("text", policy.text()), confirmation, answer);
+            PlanAnswer plan = confirmAndApply(client, Map.of("text", policy.format()), confirmation, answer);
             PolicyAnswer applied = client.call(PolicyCalls.show(plan.policy()));
             answer.print(AdminClient.write(applied),
                     () -> plan.rules().isEmpty() && applied.text().contains("protect")
@@ -67,27 +67,27 @@ public final class PolicyCommand extends ConsoleCommand {
                                     .formatted(applied.policy(), applied.version())
                             : "policy %s, version %d, is in force; %s%nrun it now with: spillway policy run %s%n"
                                     .formatted(
-                                            applied.policy(), applied.version(), next(applied), applied.policy()));
+                                            applied.policy(), applied.version(), formatNextRun(applied), applied.policy()));
             return ExitCode.DONE;
         }
     }
 
     @Command(description = {"Deletes a policy, after showing the holds and moves that end and asking for confirmation.",
             "Objects stay where they are."}, footer = {"%nExamples:", "  spillway policy delete archive"})
-    int delete(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin Confirmation confirmation,
+    int delete(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name, @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
-            PlanAnswer plan = change(client, Map.of("remove", name), confirmation, answer);
+            PlanAnswer plan = confirmAndApply(client, Map.of("remove", name), confirmation, answer);
             answer.print(AdminClient.write(plan), () -> "policy " + name + " is deleted\n");
             return ExitCode.DONE;
         }
     }
 
     /** Shows the plan of a change, asks for confirmation, and applies exactly that plan. */
-    private PlanAnswer change(AdminClient client, Map<String, Object> change, Confirmation confirmation,
+    private PlanAnswer confirmAndApply(AdminClient client, Map<String, Object> change, Confirmation confirmation,
             AnswerOptions answer) throws UnreachableException, RefusedException, InterruptedException {
-        PlanAnswer plan = PolicyPlanCommand.complete(client, change, err());
-        answer.preface(PolicyPlanCommand.text(plan, plan.examples()));
+        PlanAnswer plan = PolicyPlanCommand.planAndWait(client, change, err());
+        answer.printNotice(PolicyPlanCommand.formatPlan(plan, plan.examples()));
         confirmation.require(plan.next() == null
                 ? "Policy " + plan.policy() + " will be removed."
                 : "Policy " + plan.policy() + ", version " + plan.next() + ", will take effect."
@@ -99,7 +99,7 @@ public final class PolicyCommand extends ConsoleCommand {
     @Command(description = "Lists the active policies, with the next run and last result of each.", footer = {
             "%nExamples:", "  spillway policy list"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, PolicyCalls.list(), PolicyCommand::text);
+        return answer.show(appliance, PolicyCalls.list(), PolicyCommand::format);
     }
 
     @Command(description = {"Lists the buckets that have S3 lifecycle rules, and what the rules do.",
@@ -107,16 +107,16 @@ public final class PolicyCommand extends ConsoleCommand {
                     "%nExamples:", "  spillway policy lifecycles", "  spillway policy run s3-lifecycle",
                     "  spillway policy history s3-lifecycle", "  spillway policy pause s3-lifecycle:logs"})
     int lifecycles(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, PolicyCalls.lifecycles(), PolicyCommand::text);
+        return answer.show(appliance, PolicyCalls.lifecycles(), PolicyCommand::format);
     }
 
-    private static String text(LifecycleAnswer[] lifecycles) {
+    private static String format(LifecycleAnswer[] lifecycles) {
         if (lifecycles.length == 0) {
             return "no bucket has lifecycle rules; S3 clients set them, see docs/reference/s3.md\n";
         }
         TextTable table = new TextTable("BUCKET", "NEXT RUN", "RULE", "ACTION");
         for (LifecycleAnswer lifecycle : lifecycles) {
-            String next = lifecycle.paused() == null ? minute(lifecycle.next()) : "paused";
+            String next = lifecycle.paused() == null ? formatToMinute(lifecycle.next()) : "paused";
             if (lifecycle.rules().isEmpty()) {
                 table.add(lifecycle.bucket(), next, "-", lifecycle.problem() == null
                         ? "nothing yet"
@@ -127,33 +127,33 @@ public final class PolicyCommand extends ConsoleCommand {
         return table.toString();
     }
 
-    private static String text(PolicyAnswer[] policies) {
+    private static String format(PolicyAnswer[] policies) {
         if (policies.length == 0) {
             return "no policy is in force; put one in force with: spillway policy apply FILE\n";
         }
         TextTable table = new TextTable("POLICY", "VERSION", "STATE", "NEXT RUN", "LAST RUN");
         for (PolicyAnswer policy : policies) {
-            table.add(policy.policy(), policy.version(), policy.state(), minute(policy.next()), last(policy.last()));
+            table.add(policy.policy(), policy.version(), policy.state(), formatToMinute(policy.next()), formatLastRun(policy.last()));
         }
         return table.toString();
     }
 
-    private static String last(@Nullable RunAnswer run) {
-        return run == null ? "none yet" : run.state() + ", " + minute(run.asked());
+    private static String formatLastRun(@Nullable RunAnswer run) {
+        return run == null ? "none yet" : run.state() + ", " + formatToMinute(run.asked());
     }
 
     /** Formats a time to the minute, so that tables fit a terminal. */
-    private static String minute(@Nullable Instant instant) {
+    private static String formatToMinute(@Nullable Instant instant) {
         return instant == null ? "-" : MINUTE.format(instant);
     }
 
-    private static String time(@Nullable Instant instant) {
+    private static String formatToSecond(@Nullable Instant instant) {
         return instant == null ? "-" : instant.truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     @Command(description = "Shows an active policy's text, schedule and time window for moves.", footer = {
             "%nExamples:", "  spillway policy show archive"})
-    int show(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin ApplianceOptions appliance,
+    int show(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
         if (name.equals(LIFECYCLES)) {
             throw new RefusedException(LIFECYCLES + " stands for the rules that S3 clients gave to their buckets;"
@@ -166,8 +166,8 @@ public final class PolicyCommand extends ConsoleCommand {
                 moves     %s
                 last run  %s
 
-                %s""".formatted(policy.policy(), policy.version(), time(policy.since()), policy.state(),
-                next(policy), policy.runs(), policy.window(), last(policy.last()),
+                %s""".formatted(policy.policy(), policy.version(), formatToSecond(policy.since()), policy.state(),
+                formatNextRun(policy), policy.runs(), policy.window(), formatLastRun(policy.last()),
                 promise(policy.promise()) + policy.text()));
     }
 
@@ -178,7 +178,7 @@ public final class PolicyCommand extends ConsoleCommand {
         TextTable table = new TextTable("FIGURE", "PROMISED", "ACTUAL", "IN 12 MONTHS");
         promise.rows().forEach(row -> table.add(row.name(), row.promised(), row.actual(), row.year()));
         return table + new BillReport.Figure(
-                "Promised from " + minute(promise.since()) + " to " + minute(promise.until()) + ".", promise.notes())
+                "Promised from " + formatToMinute(promise.since()) + " to " + formatToMinute(promise.until()) + ".", promise.notes())
                 .text() + "\n";
     }
 
@@ -188,21 +188,21 @@ public final class PolicyCommand extends ConsoleCommand {
                     "%nExamples:", "  spillway policy pause archive", "  spillway policy pause s3-lifecycle",
                     "  spillway policy pause s3-lifecycle:logs",
                     "  spillway policy pause s3-lifecycle --account research"})
-    int pause(@Parameters(paramLabel = "NAME", description = PAUSED) String name,
-            @Option(names = "--account", paramLabel = "ACCOUNT", description = OF_ACCOUNT) @Nullable String account,
+    int pause(@Parameters(paramLabel = "NAME", description = PAUSE_NAME_HELP) String name,
+            @Option(names = "--account", paramLabel = "ACCOUNT", description = ACCOUNT_HELP) @Nullable String account,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return turn(name, account, PolicyCalls::pause, PolicyCalls::pauseLifecycles, appliance, answer);
+        return pauseOrResume(name, account, PolicyCalls::pause, PolicyCalls::pauseLifecycles, appliance, answer);
     }
 
     @Command(description = "Resumes a paused policy from its next scheduled run.", footer = {"%nExamples:",
             "  spillway policy resume archive", "  spillway policy resume s3-lifecycle:logs"})
-    int resume(@Parameters(paramLabel = "NAME", description = PAUSED) String name,
-            @Option(names = "--account", paramLabel = "ACCOUNT", description = OF_ACCOUNT) @Nullable String account,
+    int resume(@Parameters(paramLabel = "NAME", description = PAUSE_NAME_HELP) String name,
+            @Option(names = "--account", paramLabel = "ACCOUNT", description = ACCOUNT_HELP) @Nullable String account,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return turn(name, account, PolicyCalls::resume, PolicyCalls::resumeLifecycles, appliance, answer);
+        return pauseOrResume(name, account, PolicyCalls::resume, PolicyCalls::resumeLifecycles, appliance, answer);
     }
 
-    private int turn(String name, @Nullable String account, Function<String, Call<PolicyAnswer>> ofPolicy,
+    private int pauseOrResume(String name, @Nullable String account, Function<String, Call<PolicyAnswer>> ofPolicy,
             Function<Map<String, ?>, Call<LifecycleAnswer.Paused>> ofLifecycles, ApplianceOptions appliance,
             AnswerOptions answer) throws Exception {
         String bucket = name.startsWith(LIFECYCLES + ":") ? name.substring(LIFECYCLES.length() + 1) : null;
@@ -216,16 +216,16 @@ public final class PolicyCommand extends ConsoleCommand {
                 whose.put("bucket", bucket);
                 String answered = client.json(ofLifecycles.apply(whose));
                 LifecycleAnswer.Paused now = AdminClient.read(answered, LifecycleAnswer.Paused.class);
-                answer.print(answered, () -> text(now));
+                answer.print(answered, () -> format(now));
                 return now.still().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
             }
             answer.print(client, ofPolicy.apply(validName(name)),
-                    policy -> "policy " + policy.policy() + " is " + policy.state() + "; " + next(policy) + "\n");
+                    policy -> "policy " + policy.policy() + " is " + policy.state() + "; " + formatNextRun(policy) + "\n");
             return ExitCode.DONE;
         }
     }
 
-    private static String text(LifecycleAnswer.Paused now) {
+    private static String format(LifecycleAnswer.Paused now) {
         if (!now.still().isEmpty()) {
             return now.still().stream().map(pause -> Paragraph.of("still paused: " + pause))
                     .collect(Collectors.joining());
@@ -235,13 +235,13 @@ public final class PolicyCommand extends ConsoleCommand {
                 : now.paused().stream().map("paused: %s%n"::formatted).collect(Collectors.joining());
     }
 
-    private static String next(PolicyAnswer policy) {
-        return policy.next() == null ? "it does not run" : "its next run is at " + time(policy.next());
+    private static String formatNextRun(PolicyAnswer policy) {
+        return policy.next() == null ? "it does not run" : "its next run is at " + formatToSecond(policy.next());
     }
 
     @Command(description = "Lists a policy's recent runs and their results, newest first.", footer = {
             "%nExamples:", "  spillway policy history archive"})
-    int history(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin ApplianceOptions appliance,
+    int history(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name, @Mixin ApplianceOptions appliance,
             @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, PolicyCalls.runs(validName(name)), PolicyCommand::history);
     }
@@ -253,8 +253,8 @@ public final class PolicyCommand extends ConsoleCommand {
         TextTable table = new TextTable("RUN", "BY", "DUE", "AS OF", "STATE", "SCANNED", "PLANNED");
         StringBuilder problems = new StringBuilder();
         for (RunAnswer run : runs) {
-            String due = minute(run.asked());
-            String instant = minute(run.at());
+            String due = formatToMinute(run.asked());
+            String instant = formatToMinute(run.at());
             table.add(run.run(), run.by(), due, instant.equals(due) ? "" : instant, run.state(), run.looked(),
                     run.rules().stream().mapToLong(RunAnswer.Rule::planned).sum());
             Stream.concat(Stream.ofNullable(run.problem()),
@@ -278,7 +278,7 @@ public final class PolicyCommand extends ConsoleCommand {
     }
 
     /** The path and text of a policy file. */
-    public record PolicyFile(Path path, String text) {
+    public record PolicyFile(Path path, String format) {
         public static PolicyFile read(Path path) throws RefusedException {
             return new PolicyFile(path, readText(path, "policy file"));
         }

@@ -39,8 +39,8 @@ import picocli.CommandLine.Parameters;
                 "  spillway policy plan archive.yaml --at 2027-08-01T00:00:00Z"})
 public final class PolicyPlanCommand extends ClientCommand {
     /** A plan looks at every object of its buckets. */
-    private static final Duration LONGEST = Duration.ofHours(24);
-    private static final int NAMES = 10;
+    private static final Duration TIMEOUT = Duration.ofHours(24);
+    private static final int MAX_NAMES_SHOWN = 10;
 
     @Parameters(paramLabel = "FILE", description = "The policy.")
     private Path file = Path.of("");
@@ -49,36 +49,36 @@ public final class PolicyPlanCommand extends ClientCommand {
     private boolean objects;
 
     @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class, description = "Evaluate the rules as of this time: "
-            + InstantConverter.FORMS + ".")
+            + InstantConverter.FORMATS_HELP + ".")
     private Optional<Instant> at = Optional.empty();
 
     @Override
     public Integer call() throws Exception {
         PolicyFile policy = PolicyFile.read(file);
         try (AdminClient client = appliance.connect()) {
-            Map<String, Object> change = new HashMap<>(Map.of("text", policy.text()));
+            Map<String, Object> change = new HashMap<>(Map.of("text", policy.format()));
             at.ifPresent(instant -> change.put("at", instant.toString()));
-            PlanAnswer plan = complete(client, change, err());
+            PlanAnswer plan = planAndWait(client, change, err());
             answer.print(AdminClient.write(plan), () -> objects && !plan.examples().isEmpty()
-                    ? text(plan, List.of()) + "\nObjects:\n"
-                    : text(plan, plan.examples()));
+                    ? formatPlan(plan, List.of()) + "\nObjects:\n"
+                    : formatPlan(plan, plan.examples()));
             if (objects) {
-                list(client, plan);
+                printAffectedObjects(client, plan);
             }
             return plan.problems().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
         }
     }
 
     /** Starts planning a policy change, and waits for the plan. */
-    public static PlanAnswer complete(AdminClient client, Map<String, Object> change, PrintWriter err)
+    public static PlanAnswer planAndWait(AdminClient client, Map<String, Object> change, PrintWriter err)
             throws UnreachableException, RefusedException, InterruptedException {
         PlanAnswer begun = client.call(PolicyCalls.startPlan(change));
-        PlanAnswer plan = Waiting.until(now -> !now.state().equals("running"), System.nanoTime() + LONGEST.toNanos(),
+        PlanAnswer plan = Waiting.until(now -> !now.state().equals("running"), System.nanoTime() + TIMEOUT.toNanos(),
                 begun,
                 () -> client.call(PolicyCalls.plan(begun.plan())),
                 now -> "scanned %,d objects".formatted(now.looked()), err);
         if (plan.state().equals("running")) {
-            throw new RefusedException("the plan did not end within " + LONGEST.toHours() + " hours; is a disk slow?");
+            throw new RefusedException("the plan did not end within " + TIMEOUT.toHours() + " hours; is a disk slow?");
         }
         if (plan.problem() != null) {
             throw new RefusedException("the plan ended early: " + plan.problem());
@@ -86,7 +86,7 @@ public final class PolicyPlanCommand extends ClientCommand {
         return plan;
     }
 
-    private void list(AdminClient client, PlanAnswer plan) throws UnreachableException, RefusedException {
+    private void printAffectedObjects(AdminClient client, PlanAnswer plan) throws UnreachableException, RefusedException {
         Map<String, String> from = new HashMap<>();
         ObjectsAnswer page;
         do {
@@ -94,7 +94,7 @@ public final class PolicyPlanCommand extends ClientCommand {
             page = AdminClient.read(answered, ObjectsAnswer.class);
             List<ObjectEffect> found = page.objects();
             if (!found.isEmpty()) {
-                answer.print(answered, () -> lines(found));
+                answer.print(answered, () -> formatEffects(found));
             }
             if (page.bucket() != null && page.after() != null) {
                 from.putAll(Map.of("bucket", page.bucket(), "after", page.after()));
@@ -102,14 +102,14 @@ public final class PolicyPlanCommand extends ClientCommand {
         } while (page.bucket() != null);
     }
 
-    private static String lines(List<ObjectEffect> effects) {
+    private static String formatEffects(List<ObjectEffect> effects) {
         StringBuilder text = new StringBuilder();
         effects.forEach(effect -> text.append("  %s/%s (%s): %s%n".formatted(effect.bucket(), effect.key(),
                 new DataSize(effect.bytes()), effect.what())));
         return text.toString();
     }
 
-    public static String text(PlanAnswer plan, List<ObjectEffect> examples) {
+    public static String formatPlan(PlanAnswer plan, List<ObjectEffect> examples) {
         StringBuilder text = new StringBuilder();
         if (plan.next() != null && plan.next().equals(plan.version())) {
             text.append("policy %s: this text is in force already, as version %d%n".formatted(plan.policy(),
@@ -149,7 +149,7 @@ public final class PolicyPlanCommand extends ClientCommand {
                     new DataSize(plan.movesEnding().bytes())));
         }
         if (!examples.isEmpty()) {
-            text.append("%nFor example:%n".formatted()).append(lines(examples));
+            text.append("%nFor example:%n".formatted()).append(formatEffects(examples));
         }
         plan.warnings().forEach(warning -> text.append('\n').append(Paragraph.of(warning)));
         plan.problems().forEach(problem -> text.append("problem: ").append(problem).append('\n'));
@@ -164,21 +164,21 @@ public final class PolicyPlanCommand extends ClientCommand {
         return names.isEmpty()
                 ? ""
                 : "%s %d bucket%s: %s%s%n".formatted(what, names.size(), names.size() == 1 ? "" : "s",
-                        String.join(", ", names.subList(0, Math.min(NAMES, names.size()))),
-                        names.size() > NAMES ? " and " + (names.size() - NAMES) + " more" : "");
+                        String.join(", ", names.subList(0, Math.min(MAX_NAMES_SHOWN, names.size()))),
+                        names.size() > MAX_NAMES_SHOWN ? " and " + (names.size() - MAX_NAMES_SHOWN) + " more" : "");
     }
 
     /** Starts a cost estimate on the appliance, and waits for it. */
     public static BillAnswer simulate(AdminClient client, Map<String, Object> question, PrintWriter err)
             throws UnreachableException, RefusedException, InterruptedException {
         BillAnswer begun = client.call(PolicyCalls.startSimulation(question));
-        BillAnswer bill = Waiting.until(now -> !now.state().equals("running"), System.nanoTime() + LONGEST
+        BillAnswer bill = Waiting.until(now -> !now.state().equals("running"), System.nanoTime() + TIMEOUT
                 .toNanos(), begun,
                 () -> client.call(PolicyCalls.simulation(Objects.requireNonNull(begun.simulation()))),
                 now -> "scanned %,d objects".formatted(now.looked()), err);
         if (!bill.state().equals("done")) {
             throw new RefusedException(bill.problem() == null
-                    ? "the cost estimate did not finish within " + LONGEST.toHours() + " hours; is a disk slow?"
+                    ? "the cost estimate did not finish within " + TIMEOUT.toHours() + " hours; is a disk slow?"
                     : "the cost estimate ended early: " + bill.problem());
         }
         return bill;

@@ -49,23 +49,23 @@ public final class PolicyRollbackCommand extends ClientCommand {
         try (AdminClient client = appliance.connect()) {
             PolicyAnswer.Version earlier = choose(List.of(client.call(PolicyCalls.versions(name))));
             Map<String, Object> selection = Map.of("policy", name, "rollbackTo", earlier.version());
-            RecallJobAnswer back = BulkRecall.count(client, selection, err());
+            RecallJobAnswer back = BulkRecall.countObjects(client, selection, err());
             client.execute(RecallCalls.cancel(back.recall()));
-            PlanAnswer plan = PolicyPlanCommand.complete(client, Map.of("text", earlier.text()), err());
-            String shown = PolicyPlanCommand.text(plan, plan.examples()) + "\n" + wayBack(back, earlier.version())
-                    + notUndone(client.call(PolicyCalls.runs(name)), earlier.version());
+            PlanAnswer plan = PolicyPlanCommand.planAndWait(client, Map.of("text", earlier.text()), err());
+            String shown = PolicyPlanCommand.formatPlan(plan, plan.examples()) + "\n" + formatRecallPlan(back, earlier.version())
+                    + irreversibleEffectsNotice(client.call(PolicyCalls.runs(name)), earlier.version());
             if (planOnly) {
                 answer.print(AdminClient.write(new PolicyAnswer.RolledBack(earlier.version(), false, plan, back, null)),
                         () -> shown);
                 return plan.problems().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
             }
-            answer.preface(shown);
+            answer.printNotice(shown);
             confirmation.require("Policy " + name + " gets the text of version " + earlier.version()
                     + (recall && back.objects() > 0 ? ", and the provider charges for the recall." : ".")
                     + plan.irreversible().map(" "::concat).orElse(""));
             client.execute(PolicyCalls.applyConfirmed(plan));
             // Counted again, since the later version went on moving objects until now.
-            RecallJobAnswer left = recall ? BulkRecall.count(client, selection, err()) : back;
+            RecallJobAnswer left = recall ? BulkRecall.countObjects(client, selection, err()) : back;
             String job = recall && !left.isOver() ? client.call(RecallCalls.resume(left.recall())).recall() : null;
             String next = job != null
                     ? "follow the recall with: spillway job wait " + job + "\n"
@@ -97,14 +97,14 @@ public final class PolicyRollbackCommand extends ClientCommand {
                                 .formatted(versions.getFirst().version(), name, versions.getLast().version())));
     }
 
-    private static String wayBack(RecallJobAnswer back, long version) {
+    private static String formatRecallPlan(RecallJobAnswer back, long version) {
         return back.objects() == 0
                 ? "Later versions have moved nothing that version %d would keep local.%n".formatted(version)
                 : "With --recall, what version %d would keep local comes back:%n%s".formatted(version,
-                        BulkRecall.plan(back));
+                        BulkRecall.formatPlan(back));
     }
 
-    private static String notUndone(RunAnswer[] runs, long version) {
+    private static String irreversibleEffectsNotice(RunAnswer[] runs, long version) {
         List<RunAnswer.Rule> rules = Stream.of(runs).filter(run -> run.version() > version)
                 .flatMap(run -> run.rules().stream())
                 .filter(rule -> rule.planned() > 0).toList();

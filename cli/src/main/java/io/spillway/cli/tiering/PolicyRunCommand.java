@@ -36,15 +36,15 @@ import picocli.CommandLine.Parameters;
         "Planned moves continue in the background, even after a restart. Ctrl-C stops only this command."}, footer = {
                 "%nExamples:", "  spillway policy run archive", "  spillway policy run archive --wait"})
 public final class PolicyRunCommand extends ClientCommand {
-    private static final int PATIENCE_SECONDS = 2;
-    private static final List<String> OPEN = List.of("planned", "uploading", "uploaded", "verified", "fetching",
+    private static final int LONG_POLL_SECONDS = 2;
+    private static final List<String> OPEN_STATES = List.of("planned", "uploading", "uploaded", "verified", "fetching",
             "fetched");
 
     @Parameters(paramLabel = "NAME", description = "The policy's name; or (deprecated) a policy file, whose path has a dot or a slash.")
     private String name = "";
 
     @Option(names = "--at", paramLabel = "INSTANT", converter = InstantConverter.class, description = "Evaluate the rules as of this time: "
-            + InstantConverter.FORMS + ". Also releases the local copies that are due by then.")
+            + InstantConverter.FORMATS_HELP + ". Also releases the local copies that are due by then.")
     private Optional<Instant> at = Optional.empty();
 
     @Option(names = "--dry-run", description = "Deprecated: use \"policy plan\". With a file, show what would move and change nothing.")
@@ -60,48 +60,48 @@ public final class PolicyRunCommand extends ClientCommand {
             String oneOff = file ? runFile(client) : "";
             RunAnswer result = file ? AdminClient.read(oneOff, OneOffRunAnswer.class).numbered() : run(client);
             answer.print(file ? oneOff : AdminClient.write(result),
-                    () -> (dryRun ? "Dry run: nothing is registered, and nothing moves.\n" : "") + text(result)
-                            + (waiting.wanted() && !dryRun ? watch(client, result).summary() : ""));
+                    () -> (dryRun ? "Dry run: nothing is registered, and nothing moves.\n" : "") + formatRun(result)
+                            + (waiting.isRequested() && !dryRun ? watch(client, result).summary() : ""));
             if (result.problem() != null) {
                 throw new RefusedException("the run ended early: " + result.problem());
             }
             if (result.isOpen() || Boolean.FALSE.equals(result.settled())) {
-                throw new RefusedException("it did not finish within " + waiting.limit() + waitsFor(result)
+                throw new RefusedException("it did not finish within " + waiting.timeoutText() + waitsFor(result)
                         + " and is still running; check it with: spillway policy history " + result.policy());
             }
-            return result.problems().isEmpty() && givenUp(result) == 0 ? ExitCode.DONE : ExitCode.PARTLY;
+            return result.problems().isEmpty() && countAbandoned(result) == 0 ? ExitCode.DONE : ExitCode.PARTLY;
         }
     }
 
     /** Runs a policy file once, and returns the run's unmodified JSON. */
     private String runFile(AdminClient client) throws UnreachableException, RefusedException, InterruptedException {
         PrintWriter err = err();
-        long end = waiting.end();
+        long end = waiting.deadlineNanos();
         Map<String, Object> request = new HashMap<>(
-                Map.of("text", PolicyCommand.PolicyFile.read(Path.of(name)).text(), "dryRun", dryRun));
+                Map.of("text", PolicyCommand.PolicyFile.read(Path.of(name)).format(), "dryRun", dryRun));
         at.ifPresent(instant -> request.put("at", instant.toString()));
-        Heard begun = Heard.of(client.json(PolicyCalls.startOneOffRun(request)));
-        Heard over = Waiting.until(now -> !now.run().state().equals("running"), end, begun,
-                () -> Heard.of(client.json(PolicyCalls.oneOffRun(begun.run().run()))),
+        RunResponse begun = RunResponse.of(client.json(PolicyCalls.startOneOffRun(request)));
+        RunResponse over = Waiting.until(now -> !now.run().state().equals("running"), end, begun,
+                () -> RunResponse.of(client.json(PolicyCalls.oneOffRun(begun.run().run()))),
                 now -> "scanned " + Plural.count(now.run().objects(), "object"), err);
-        return waiting.wanted() && !dryRun && over.run().state().equals("done")
+        return waiting.isRequested() && !dryRun && over.run().state().equals("done")
                 ? Waiting.until(now -> Boolean.TRUE.equals(now.run().settled()), end, over,
-                        () -> Heard.of(client.json(PolicyCalls.settleOneOffRun(begun.run().run(), PATIENCE_SECONDS))),
-                        now -> "open moves: %,d".formatted(count(now.run().numbered(), OPEN)),
+                        () -> RunResponse.of(client.json(PolicyCalls.settleOneOffRun(begun.run().run(), LONG_POLL_SECONDS))),
+                        now -> "open moves: %,d".formatted(count(now.run().numbered(), OPEN_STATES)),
                         watch(client, over.run().numbered()), err).json()
                 : over.json();
     }
 
-    private record Heard(String json, OneOffRunAnswer run) {
-        static Heard of(String json) throws RefusedException {
-            return new Heard(json, AdminClient.read(json, OneOffRunAnswer.class));
+    private record RunResponse(String json, OneOffRunAnswer run) {
+        static RunResponse of(String json) throws RefusedException {
+            return new RunResponse(json, AdminClient.read(json, OneOffRunAnswer.class));
         }
     }
 
     /** Runs the policy and waits for its scan. With --wait, also waits for all moves and due releases. */
     private RunAnswer run(AdminClient client) throws UnreachableException, RefusedException, InterruptedException {
         PrintWriter err = err();
-        long end = waiting.end();
+        long end = waiting.deadlineNanos();
         AskedAnswer asked = client.call(PolicyCalls.startRun(PolicyCommand.validName(name),
                 at.<Map<String, Object>>map(instant -> Map.of("at", instant.toString())).orElse(Map.of())));
         if (asked.note() != null) {
@@ -114,11 +114,11 @@ public final class PolicyRunCommand extends ClientCommand {
                         : "scanned %s in %s".formatted(Plural.count(now.looked(), "object"),
                                 Plural.count(now.containers(), "bucket")),
                 err);
-        return waiting.wanted() && run.state().equals("done")
+        return waiting.isRequested() && run.state().equals("done")
                 ? Waiting.until(now -> Boolean.TRUE.equals(now.settled()), end, run,
                         () -> client.call(
-                                PolicyCalls.settle(PolicyCommand.validName(name), asked.run().run(), PATIENCE_SECONDS)),
-                        now -> "open moves: %,d%s".formatted(count(now, OPEN), waitsFor(now)), watch(client, run), err)
+                                PolicyCalls.settle(PolicyCommand.validName(name), asked.run().run(), LONG_POLL_SECONDS)),
+                        now -> "open moves: %,d%s".formatted(count(now, OPEN_STATES), waitsFor(now)), watch(client, run), err)
                 : run;
     }
 
@@ -128,7 +128,7 @@ public final class PolicyRunCommand extends ClientCommand {
                 && (one.name().equals(run.policy()) || one.name().startsWith(run.policy() + ":")));
     }
 
-    private static long givenUp(RunAnswer run) {
+    private static long countAbandoned(RunAnswer run) {
         return run.rules().stream().mapToLong(RunAnswer.Rule::givenUp).sum();
     }
 
@@ -141,7 +141,7 @@ public final class PolicyRunCommand extends ClientCommand {
         return run.waitsFor().isEmpty() ? "" : "; it waits for " + String.join(", and for ", run.waitsFor());
     }
 
-    private static String text(RunAnswer run) {
+    private static String formatRun(RunAnswer run) {
         TextTable rules = new TextTable("RULE", "MATCHED", "DUE", "PLANNED");
         for (RunAnswer.Rule rule : run.rules()) {
             rules.add(rule.rule(), rule.matched() + " (" + new DataSize(rule.bytes()) + ")",
@@ -161,10 +161,10 @@ public final class PolicyRunCommand extends ClientCommand {
                 .append('\n');
         text.append(run.rules().isEmpty() ? "It has no rules. Protection works continuously, and needs no run." : rules)
                 .append('\n');
-        run.rules().forEach(rule -> text.append(Paragraph.of(fate(rule))));
-        if (givenUp(run) > 0) {
+        run.rules().forEach(rule -> text.append(Paragraph.of(formatRuleOutcome(rule))));
+        if (countAbandoned(run) > 0) {
             text.append(
-                    "%d moves of this run were abandoned; spillway object explain shows why%n".formatted(givenUp(run)));
+                    "%d moves of this run were abandoned; spillway object explain shows why%n".formatted(countAbandoned(run)));
         }
         run.waitsFor().forEach(reason -> text.append("waits: ").append(reason).append('\n'));
         run.problems().forEach(problem -> text.append("problem: ").append(problem).append('\n'));
@@ -172,7 +172,7 @@ public final class PolicyRunCommand extends ClientCommand {
     }
 
     /** Describes a rule's action and its outcome for the matched objects. */
-    private static String fate(RunAnswer.Rule rule) {
+    private static String formatRuleOutcome(RunAnswer.Rule rule) {
         List<String> parts = new ArrayList<>();
         if (rule.action().startsWith("expire")) {
             parts.add(rule.planned() + " expired");

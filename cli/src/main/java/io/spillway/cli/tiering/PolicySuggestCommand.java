@@ -53,9 +53,9 @@ public final class PolicySuggestCommand extends ClientCommand {
     @Override
     public Integer call() throws Exception {
         try (AdminClient client = appliance.connect()) {
-            Waiting.Question<SuggestionAnswer> request = () -> client.call(PolicyCalls.suggestions(bucket, target));
+            Waiting.Poll<SuggestionAnswer> request = () -> client.call(PolicyCalls.suggestions(bucket, target));
             SuggestionAnswer found = Waiting.until(now -> now.state().equals("done"),
-                    System.nanoTime() + TIMEOUT.toNanos(), request.ask(), request,
+                    System.nanoTime() + TIMEOUT.toNanos(), request.fetch(), request,
                     now -> "scanned %,d objects".formatted(now.scanned()), err());
             if (!found.state().equals("done")) {
                 throw new RefusedException("the scan is still running after an hour; try again later");
@@ -115,6 +115,6 @@ public final class PolicySuggestCommand extends ClientCommand {
     private static String money(BillAnswer bill, double amount) {
         return amount == 0 && !bill.total().complete()
                 ? "unknown"
-                : new Money(amount, bill.total().complete()).text(bill.currency());
+                : new Money(amount, bill.total().complete()).format(bill.currency());
     }
 }

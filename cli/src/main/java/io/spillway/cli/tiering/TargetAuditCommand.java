@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
                 "  spillway target audit archive", "  spillway target audit archive --json"})
 public final class TargetAuditCommand extends ClientCommand {
     /** The timeout is nominal, because an audit ends when it is complete or its budget is used up. */
-    private static final Duration LONGEST = Duration.ofDays(30);
+    private static final Duration TIMEOUT = Duration.ofDays(30);
 
     @Parameters(paramLabel = "NAME", description = "The target.")
     private String target = "";
@@ -39,11 +39,11 @@ public final class TargetAuditCommand extends ClientCommand {
         try (AdminClient client = appliance.connect()) {
             TargetAuditAnswer begun = client.call(TargetCalls.startAudit(target));
             TargetAuditAnswer audit = Waiting.until(now -> !now.state().equals("running"),
-                    System.nanoTime() + LONGEST.toNanos(), begun, () -> find(client),
+                    System.nanoTime() + TIMEOUT.toNanos(), begun, () -> find(client),
                     now -> "%,d objects checked, %s read so far".formatted(now.objects(),
                             new DataSize(now.bytesRead())),
                     err());
-            answer.print(AdminClient.write(audit), () -> text(audit));
+            answer.print(AdminClient.write(audit), () -> formatAudit(audit));
             return audit.state().equals("done") && audit.troubles().isEmpty() ? ExitCode.DONE : ExitCode.PARTLY;
         }
     }
@@ -55,7 +55,7 @@ public final class TargetAuditCommand extends ClientCommand {
                         "target " + target + " does not exist or is read-only here; see: spillway target list"));
     }
 
-    private static String text(TargetAuditAnswer audit) {
+    private static String formatAudit(TargetAuditAnswer audit) {
         if (audit.problem() != null && audit.objects() == 0) {
             return Paragraph.of("target %s is not audited yet: %s".formatted(audit.target(), audit.problem()));
         }
@@ -84,16 +84,16 @@ public final class TargetAuditCommand extends ClientCommand {
                     Paragraph.of(Plural.count(audit.repaired(), "object", "was", "were")
                             + " missing or altered in one target of a pair, and repaired from the other"));
         }
-        stray(text, audit.unowned(), "once written by Spillway, unknown here, and perhaps an only copy");
-        stray(text, audit.foreign(), "not written by Spillway");
-        stray(text, audit.locked(), "locked there for longer than tier.erase-within");
-        stray(text, audit.refused(), "deleted here, and not removed by the target");
+        appendStrayObjects(text, audit.unowned(), "once written by Spillway, unknown here, and perhaps an only copy");
+        appendStrayObjects(text, audit.foreign(), "not written by Spillway");
+        appendStrayObjects(text, audit.locked(), "locked there for longer than tier.erase-within");
+        appendStrayObjects(text, audit.refused(), "deleted here, and not removed by the target");
         return text.append(audit.problem() == null
                 ? ""
                 : Paragraph.of("the audit is incomplete: " + audit.problem())).toString();
     }
 
-    private static void stray(StringBuilder text, Stray stray, String what) {
+    private static void appendStrayObjects(StringBuilder text, Stray stray, String what) {
         if (stray.objects() > 0) {
             text.append(Paragraph.of("%s: %,d, such as %s".formatted(what, stray.objects(), stray.example())));
         }

@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
                 "%nExamples:", "  spillway target add archive --type directory --path /mnt/archive",
                 "  spillway target list"})
 public final class TargetCommand extends ConsoleCommand {
-    private static final String NAME = "The target.";
+    private static final String NAME_HELP = "The target.";
 
     @Command(description = {"Claims a bucket or folder for this appliance and adds it as a target.",
             "Run it again with the same location to change the credentials or class, without a restart."}, footer = {
@@ -61,7 +61,7 @@ public final class TargetCommand extends ConsoleCommand {
             @Option(names = "--read-only", description = "Add the primary site's target to this secondary, read-only. Objects in it need no local space.") boolean readOnly,
             @Option(names = "--detect", description = "Detect the capabilities of an existing target's S3-compatible service again, for example after its upgrade.") boolean detect,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        Map<String, String> more = pace.given();
+        Map<String, String> more = pace.toSettings();
         if (detect) {
             more.put("detect", "on");
         }
@@ -88,10 +88,10 @@ public final class TargetCommand extends ConsoleCommand {
             "Credentials are never shown."}, footer = {"%nExamples:", "  spillway target list",
                     "  spillway target list --json"})
     int list(@Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        return answer.show(appliance, TargetCalls.list(), TargetCommand::text);
+        return answer.show(appliance, TargetCalls.list(), TargetCommand::format);
     }
 
-    private static String text(TargetAnswer[] targets) {
+    private static String format(TargetAnswer[] targets) {
         if (targets.length == 0) {
             return "no targets yet; add one with: spillway target add\n";
         }
@@ -104,11 +104,11 @@ public final class TargetCommand extends ConsoleCommand {
         for (TargetAnswer target : targets) {
             text.append(
                     Paragraph.of("%s: %s, %s; readers see class %s; open to lifecycle rules of %s; %s; %s%s".formatted(
-                            target.name(), target.type(), target.where(), target.storageClass(), users(target),
+                            target.name(), target.type(), target.where(), target.storageClass(), formatAllowedAccounts(target),
                             target.layout().equals("native")
                                     ? "layout native, encryption off"
                                     : "%s; encryption %s; compression %s%s".formatted(packs(target),
-                                            target.encryption(), target.compression(), saved(target)),
+                                            target.encryption(), target.compression(), formatCompressionSavings(target)),
                             target.state(), target.pace() == null ? "" : "; at most " + target.pace())));
             text.append(details(target));
             if (target.line() != null) {
@@ -135,7 +135,7 @@ public final class TargetCommand extends ConsoleCommand {
                 : "packs of up to %s and %,d objects".formatted(new DataSize(target.packBytes()), target.packObjects());
     }
 
-    private static String saved(TargetAnswer target) {
+    private static String formatCompressionSavings(TargetAnswer target) {
         return target.compressedBytes() >= target.originalBytes()
                 ? ""
                 : ", which made %s of %s since the start".formatted(new DataSize(target.compressedBytes()),
@@ -151,10 +151,10 @@ public final class TargetCommand extends ConsoleCommand {
                     "      --bandwidth \"20MiB/s, 5MiB/s mon-fri 08:00-18:00\"",
                     "  spillway target limit cold --budget \"500GiB/day, 2000000 calls/month\"",
                     "  spillway target limit cold --bandwidth none"})
-    int limit(@Parameters(paramLabel = "NAME", description = NAME) String name,
+    int limit(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Mixin PaceOptions pace,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
-        Map<String, String> given = pace.given();
+        Map<String, String> given = pace.toSettings();
         if (given.isEmpty()) {
             throw new RefusedException("give a limit: --bandwidth RATE, --calls N, --budget LIMITS, or none for any");
         }
@@ -170,12 +170,12 @@ public final class TargetCommand extends ConsoleCommand {
                     "%nExamples:", "  spillway target accounts cold --add research,media",
                     "  spillway target accounts cold --remove media",
                     "  spillway target accounts cold --add '*'"})
-    int accounts(@Parameters(paramLabel = "NAME", description = NAME) String name,
+    int accounts(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Option(names = "--add", paramLabel = "NAMES", description = "Accounts to allow, separated by commas. '*' is all accounts.") Optional<String> add,
             @Option(names = "--remove", paramLabel = "NAMES", description = "Accounts to disallow. Running moves finish.") Optional<String> remove,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         return answer.show(appliance, TargetCalls.changeAccounts(name, names(add), names(remove)),
-                target -> "lifecycle rules of %s may move objects to target %s%n".formatted(users(target),
+                target -> "lifecycle rules of %s may move objects to target %s%n".formatted(formatAllowedAccounts(target),
                         target.name()));
     }
 
@@ -183,7 +183,7 @@ public final class TargetCommand extends ConsoleCommand {
         return given.stream().flatMap(names -> Stream.of(names.split(","))).map(String::strip).toList();
     }
 
-    private static String users(TargetAnswer target) {
+    private static String formatAllowedAccounts(TargetAnswer target) {
         return target.accounts().isEmpty()
                 ? "no account"
                 : target.accounts().contains("*")
@@ -197,7 +197,7 @@ public final class TargetCommand extends ConsoleCommand {
             "The target can be removed once it is empty and tier.garbage-grace has passed."}, footer = {"%nExamples:",
                     "  spillway target evacuate old --to archive --wait", "  spillway job pause evacuation:old",
                     "  spillway target evacuate old"})
-    int evacuate(@Parameters(paramLabel = "NAME", description = NAME) String name,
+    int evacuate(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Option(names = "--to", paramLabel = "TARGET", description = "The destination target.") Optional<String> to,
             @Option(names = "--pause", hidden = true, description = "Pause until --to is given again.") boolean pause,
             @Option(names = "--stop", hidden = true, description = "Cancel the evacuation. Moved objects stay at the destination, unless a rule still names this target.") boolean stop,
@@ -212,9 +212,9 @@ public final class TargetCommand extends ConsoleCommand {
             if (stop) {
                 client.execute(TargetCalls.cancelEvacuation(name));
             } else if (to.isPresent()) {
-                confirmation.require(plan(now));
+                confirmation.require(formatEvacuationPlan(now));
                 if (confirmation.isGiven()) {
-                    answer.preface(plan(now));
+                    answer.printNotice(formatEvacuationPlan(now));
                 }
             } else if (pause && now.state().equals("none")) {
                 throw new RefusedException("target " + name + " is not being evacuated; begin with --to TARGET");
@@ -227,8 +227,8 @@ public final class TargetCommand extends ConsoleCommand {
             String emptied = now.target();
             ActivityWatch watch = new ActivityWatch(client,
                     one -> one.kind().equals("evacuation") && one.name().equals(emptied));
-            EvacuationAnswer end = waiting.wanted()
-                    ? Waiting.until(then -> !then.state().equals("running") || then.needsOperator(), waiting.end(), now,
+            EvacuationAnswer end = waiting.isRequested()
+                    ? Waiting.until(then -> !then.state().equals("running") || then.needsOperator(), waiting.deadlineNanos(), now,
                             () -> client.call(TargetCalls.evacuation(name)),
                             then -> "%,d objects are left, %s%s".formatted(then.objects(), new DataSize(then.bytes()),
                                     then.waits().isEmpty() ? "" : "; waiting: " + then.waits().getFirst()),
@@ -236,12 +236,12 @@ public final class TargetCommand extends ConsoleCommand {
                             new PrintWriter(System.err, true, StandardCharsets.UTF_8))
                     : now;
             answer.print(AdminClient.write(end),
-                    () -> text(end) + (end.state().equals("done") ? watch.summary() : watch.running()));
-            return waiting.wanted() && end.state().equals("running") ? ExitCode.PARTLY : ExitCode.DONE;
+                    () -> format(end) + (end.state().equals("done") ? watch.summary() : watch.formatRunning()));
+            return waiting.isRequested() && end.state().equals("running") ? ExitCode.PARTLY : ExitCode.DONE;
         }
     }
 
-    private static String plan(EvacuationAnswer now) {
+    private static String formatEvacuationPlan(EvacuationAnswer now) {
         return "This moves %s in %s, %s, from target %s to target %s: as many reads and uploads.%s This costs %s.%s%s%s"
                 .formatted(Plural.count(now.objects(), "object"), Plural.count(now.requests(), "remote object"),
                         new DataSize(now.bytes()), now.target(), now.to(),
@@ -256,7 +256,7 @@ public final class TargetCommand extends ConsoleCommand {
                                         + " is not encrypted: the objects will be stored there as plaintext, and"
                                         + " \"account shred\" will not reach them. \"target add --encryption on\" prevents that."
                                 : "",
-                        rules(now) + (now.time() == null ? "" : " It takes " + now.time() + "."));
+                        affectedPoliciesNotice(now) + (now.time() == null ? "" : " It takes " + now.time() + "."));
     }
 
     private static String restores(EvacuationAnswer.Archive archive) {
@@ -264,7 +264,7 @@ public final class TargetCommand extends ConsoleCommand {
                 archive.restores(), archive.hours() == null ? "hours" : "up to " + archive.hours() + " hours");
     }
 
-    private static String rules(EvacuationAnswer now) {
+    private static String affectedPoliciesNotice(EvacuationAnswer now) {
         return now.policies().isEmpty() || now.state().equals("none")
                 ? ""
                 : " Nothing new comes to target " + now.target()
@@ -272,7 +272,7 @@ public final class TargetCommand extends ConsoleCommand {
                         + String.join(", ", now.policies()) + ".";
     }
 
-    private static String text(EvacuationAnswer now) {
+    private static String format(EvacuationAnswer now) {
         String left = "target %s holds %s, %s".formatted(now.target(), Plural.count(now.objects(), "object"),
                 new DataSize(now.bytes()));
         return Paragraph.of(switch (now.state()) {
@@ -283,7 +283,7 @@ public final class TargetCommand extends ConsoleCommand {
                         + " remove it with: spillway target remove " + now.target();
             case "paused" -> left + "; the move to target " + now.to() + " is paused";
             default -> left + ", and is being evacuated to target " + now.to();
-        } + "." + rules(now))
+        } + "." + affectedPoliciesNotice(now))
                 + now.waits().stream().map(why -> Paragraph.of("waiting: ", why)).collect(Collectors.joining());
     }
 
@@ -292,7 +292,7 @@ public final class TargetCommand extends ConsoleCommand {
             "Use it after a site failover, a mistaken restore, or a revert to a snapshot. A full backup follows.",
             "Backups that this appliance does not know are kept as a branch. Other diverged targets are taken over too."}, footer = {
                     "%nExamples:", "  spillway target take-over archive"})
-    int takeOver(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin Confirmation confirmation,
+    int takeOver(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name, @Mixin Confirmation confirmation,
             @Mixin ApplianceOptions appliance, @Mixin AnswerOptions answer) throws Exception {
         try (AdminClient client = appliance.connect()) {
             confirmation.require("Any other node that uses target " + name
@@ -313,7 +313,7 @@ public final class TargetCommand extends ConsoleCommand {
             "If it is in use, shows why and what to do. Backups stay in the target, but its copies of the"
                     + " encryption keys are deleted, so encrypted backups become unreadable."}, footer = {
                             "%nExamples:", "  spillway target remove archive", "  spillway target remove burnt --lost"})
-    int remove(@Parameters(paramLabel = "NAME", description = NAME) String name,
+    int remove(@Parameters(paramLabel = "NAME", description = NAME_HELP) String name,
             @Option(names = "--lost", description = "The target is permanently lost: do not wait for pending deletions.") boolean lost,
             @Mixin Confirmation confirmation, @Mixin ApplianceOptions appliance)
             throws Exception {
@@ -350,7 +350,7 @@ public final class TargetCommand extends ConsoleCommand {
                 + " When one is used up, no move starts until the next period.")
         private Optional<String> budget = Optional.empty();
 
-        private Map<String, String> given() {
+        private Map<String, String> toSettings() {
             Map<String, String> given = new HashMap<>();
             bandwidth.ifPresent(value -> given.put("bandwidth", value));
             zone.ifPresent(value -> given.put("zone", value));

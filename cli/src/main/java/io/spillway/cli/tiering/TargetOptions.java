@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 /** The options that define a target. */
 public final class TargetOptions {
     /** This limit exceeds the size of the certificates that a target can store. */
-    private static final int MOST_CA_BYTES = 64 << 10;
+    private static final int MAX_CA_BYTES = 64 << 10;
 
     @Option(names = "--type", required = true, paramLabel = "TYPE", description = "directory, s3, b2, or azure.")
     private String type = "";
@@ -113,7 +113,7 @@ public final class TargetOptions {
     private static String certificates(String file) throws CredentialsException {
         try (InputStream in = Files.newInputStream(Path.of(file))) {
             return Network
-                    .pem(Network.certificates(new String(in.readNBytes(MOST_CA_BYTES), StandardCharsets.UTF_8)));
+                    .pem(Network.certificates(new String(in.readNBytes(MAX_CA_BYTES), StandardCharsets.UTF_8)));
         } catch (IOException e) {
             throw new CredentialsException("--ca " + file + " cannot be read: " + e, e);
         } catch (IllegalArgumentException e) {

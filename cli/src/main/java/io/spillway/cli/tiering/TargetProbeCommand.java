@@ -68,7 +68,7 @@ public final class TargetProbeCommand extends ClientCommand {
             int shown = 0;
             while (true) {
                 if (!answer.json()) {
-                    probe.steps().stream().skip(shown).map(TargetProbeCommand::text).forEach(out()::print);
+                    probe.steps().stream().skip(shown).map(TargetProbeCommand::format).forEach(out()::print);
                     out().flush();
                     shown = probe.steps().size();
                 }
@@ -80,15 +80,15 @@ public final class TargetProbeCommand extends ClientCommand {
                 probe = AdminClient.read(answered, ProbeAnswer.class);
             }
             ProbeAnswer ended = probe;
-            answer.print(answered, () -> text(ended));
+            answer.print(answered, () -> format(ended));
             if (full || report.isPresent()) {
-                write(ended, client.call(TargetCalls.list()));
+                writeReport(ended, client.call(TargetCalls.list()));
             }
             return ended.usable() ? ExitCode.DONE : ExitCode.FAILED;
         }
     }
 
-    private void write(ProbeAnswer probe, TargetAnswer[] targets) throws RefusedException {
+    private void writeReport(ProbeAnswer probe, TargetAnswer[] targets) throws RefusedException {
         Path file = report.orElse(Path.of("spillway-probe-" + probe.target() + ".txt"));
         StringBuilder text = new StringBuilder("Probe of target %s at %s, by %s%n%n".formatted(probe.target(),
                 Instant.now().truncatedTo(ChronoUnit.SECONDS), new Release().getVersion()[0]));
@@ -97,9 +97,9 @@ public final class TargetProbeCommand extends ClientCommand {
                         target.details().stream()))
                 .forEach(line -> text.append(Paragraph.of(line)));
         text.append('\n');
-        probe.steps().forEach(step -> text.append(text(step)));
+        probe.steps().forEach(step -> text.append(format(step)));
         try {
-            Files.writeString(file, text.append(text(probe)));
+            Files.writeString(file, text.append(format(probe)));
         } catch (IOException e) {
             throw new RefusedException(
                     "the report cannot be written to " + file + ": " + e + "; name another file with --report");
@@ -110,12 +110,12 @@ public final class TargetProbeCommand extends ClientCommand {
         }
     }
 
-    private static String text(ProbeAnswer.Step step) {
+    private static String format(ProbeAnswer.Step step) {
         return Paragraph.of("%s: %s%s, %s".formatted(step.step(), step.outcome(),
                 step.outcome().equals("skipped") ? "" : " in " + step.milliseconds() + " ms", step.shown()));
     }
 
-    private static String text(ProbeAnswer probe) {
+    private static String format(ProbeAnswer probe) {
         TextTable abilities = new TextTable("CAPABILITY", "VALUE");
         probe.abilities().forEach(ability -> abilities.add(ability.ability(), ability.value()));
         StringBuilder text = new StringBuilder("\n").append(abilities).append('\n');

@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ParagraphTest {
     @Test
     void aLongSentenceIsBrokenBetweenWords() {
-        assertThat(Paragraph.fitted("word ".repeat(20) + "\n").lines()).hasSize(2).allMatch(Paragraph::fits);
+        assertThat(Paragraph.wrapLongLines("word ".repeat(20) + "\n").lines()).hasSize(2).allMatch(Paragraph::fits);
     }
 
     @Test
     void aCommandWithAQuotedPathStaysOnOneLine() {
         String line = "start it with: spillway serve --data '/srv/the archive of the legal department/restored node'\n";
 
-        assertThat(Paragraph.fitted(line)).isEqualTo(line);
+        assertThat(Paragraph.wrapLongLines(line)).isEqualTo(line);
     }
 }

@@ -12,8 +12,8 @@ class ProgressTest {
     void aTerminalShowsTheLastLineAndErasesIt() {
         StringWriter screen = new StringWriter();
         try (Progress progress = new Progress(new PrintWriter(screen), /* terminal= */ true)) {
-            progress.say("open moves: 1\n9 MiB/s");
-            progress.say("done");
+            progress.update("open moves: 1\n9 MiB/s");
+            progress.update("done");
         }
         assertThat(screen).hasToString("\r9 MiB/s\rdone   \r    \r");
     }

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
  * heap, where it would live just long enough to cause full collections.
  */
 public final class Download implements AutoCloseable {
-    private static final int STEP = 64 << 10;
+    private static final int READ_BYTES = 64 << 10;
     /** How often a waiting reader looks whether the request straggles. */
-    private static final long LOOK_MILLIS = 250;
+    private static final long POLL_MILLIS = 250;
     /** Closing an arena stops every thread briefly, which costs more than a small array. */
-    private static final int ON_HEAP = 256 << 10;
+    private static final int MAX_HEAP_BUFFER_BYTES = 256 << 10;
     private static final ThreadFactory THREADS = Thread.ofVirtual().name("download-", 0).factory();
 
     private final int length;
@@ -81,12 +81,12 @@ public final class Download implements AutoCloseable {
             if (failure != null) {
                 throw failure;
             }
-            slot.hurry();
+            slot.startImmediately();
             if (slot.repeatAsStraggler()) {
                 newAttempt();
             }
             try (var _ = Work.waitFor(Wait.LINE)) {
-                wait(LOOK_MILLIS);
+                wait(POLL_MILLIS);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("the read was interrupted");
@@ -107,17 +107,17 @@ public final class Download implements AutoCloseable {
         attempt.start();
     }
 
-    private synchronized boolean isWanted() {
+    private synchronized boolean isCurrentAttempt() {
         return Thread.currentThread().equals(attempt);
     }
 
     private void fetch(int from) {
-        try (var _ = Work.ahead()) {
+        try (var _ = Work.enterPrefetch()) {
             slot.await();
-            if (!isWanted()) {
+            if (!isCurrentAttempt()) {
                 return;
             }
-            byte[] step = new byte[Math.min(STEP, length - from)];
+            byte[] step = new byte[Math.min(READ_BYTES, length - from)];
             try (InputStream in = slot.call(() -> source.open(from, (long) length - from))) {
                 for (int left = length - from; left > 0;) {
                     int read = in.readNBytes(step, 0, Math.min(step.length, left));
@@ -139,11 +139,11 @@ public final class Download implements AutoCloseable {
 
     /** Appends received bytes. Returns false if this attempt was superseded or cancelled. */
     private synchronized boolean append(byte[] bytes, int count) {
-        if (!isWanted()) {
+        if (!isCurrentAttempt()) {
             return false;
         }
         if (filled == 0) {
-            buffer = length <= ON_HEAP ? MemorySegment.ofArray(new byte[length]) : arena.allocate(length);
+            buffer = length <= MAX_HEAP_BUFFER_BYTES ? MemorySegment.ofArray(new byte[length]) : arena.allocate(length);
         }
         MemorySegment.copy(MemorySegment.ofArray(bytes), 0, buffer, filled, count);
         filled += count;
@@ -155,7 +155,7 @@ public final class Download implements AutoCloseable {
     }
 
     private synchronized void fail(IOException e) {
-        if (isWanted() && filled < length) {
+        if (isCurrentAttempt() && filled < length) {
             failure = e;
             slot.close();
             notifyAll();
@@ -170,7 +170,7 @@ public final class Download implements AutoCloseable {
             failure = new IOException("the download was cancelled");
             attempt = null;
             slot.close();
-            if (length > ON_HEAP && filled > 0) {
+            if (length > MAX_HEAP_BUFFER_BYTES && filled > 0) {
                 arena.close();
             }
             lease.close();

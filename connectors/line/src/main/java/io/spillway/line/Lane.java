@@ -27,23 +27,23 @@ public final class Lane {
             Runtime.getRuntime().availableProcessors());
 
     /** This many requests can share 2 MiB/s without a timeout. Only throttling lowers the limit further. */
-    private static final int FIRST = 4;
+    private static final int INITIAL_LIMIT = 4;
     private static final double GROW_BELOW = 1.5;
     private static final double SHRINK_ABOVE = 2.2;
     /** A round trip counts as this many bytes, which makes small requests comparable. */
-    private static final long OVERHEAD = 256 << 10;
+    private static final long ROUND_TRIP_BYTES = 256 << 10;
     /** The bytes in flight must drain within this time, which is below the connections' idle timeout. */
     private static final double MAX_BACKLOG_SECONDS = 20;
     /** Throttling responses within this time halve the limit only once. */
-    private static final long BURST = Duration.ofSeconds(1).toNanos();
+    private static final long THROTTLE_BURST_NANOS = Duration.ofSeconds(1).toNanos();
     /** After throttling, the limit grows by one a round for this long. */
-    private static final long CAUTION = Duration.ofSeconds(30).toNanos();
+    private static final long SLOW_GROWTH_NANOS = Duration.ofSeconds(30).toNanos();
     private static final int STRAGGLER_FACTOR = 4;
     /** A shorter delay may be a pause of this process. */
-    private static final long MIN_STRAGGLE = Duration.ofSeconds(2).toNanos();
+    private static final long MIN_STRAGGLER_NANOS = Duration.ofSeconds(2).toNanos();
     /** Successful requests earn straggler retries, so that a general slowdown does not send everything twice. */
-    private static final double REPEATS_EARNED = 0.1;
-    private static final double MAX_REPEATS = 3;
+    private static final double RETRY_CREDIT_PER_SUCCESS = 0.1;
+    private static final double MAX_RETRY_CREDIT = 3;
     private static final double DECAY = 0.9;
 
     private static final ScopedValue<Slot> CURRENT = ScopedValue.newInstance();
@@ -55,16 +55,16 @@ public final class Lane {
     private final Deque<Slot> queue = new ArrayDeque<>();
     /** Transfer times, keyed by the binary logarithm of the request size. */
     private final Map<Integer, Cost> costs = new HashMap<>();
-    private double limit = FIRST;
+    private double limit = INITIAL_LIMIT;
     private int running;
     private long runningBytes;
-    /** The integral of {@link #running} over time, up to {@link #changed}. */
+    /** The integral of {@link #running} over time, up to {@link #lastTickNanos}. */
     private double streamNanos;
-    private long changed;
+    private long lastTickNanos;
     private double recentBytes;
     private double recentNanos;
     private long throttledAt;
-    private double repeats = MAX_REPEATS;
+    private double retryCredit = MAX_RETRY_CREDIT;
     private long throttles;
     private long repeated;
 
@@ -79,10 +79,10 @@ public final class Lane {
 
     /** @param nanos a monotonic clock */
     public Lane(int max, LongSupplier nanos) {
-        this.max = Math.max(FIRST, max);
+        this.max = Math.max(INITIAL_LIMIT, max);
         this.nanos = nanos;
-        changed = nanos.getAsLong();
-        throttledAt = changed - CAUTION;
+        lastTickNanos = nanos.getAsLong();
+        throttledAt = lastTickNanos - SLOW_GROWTH_NANOS;
         singleStream = new SingleStream(() -> state().bytesPerSecond(), nanos);
     }
 
@@ -131,7 +131,7 @@ public final class Lane {
     /** Throttles the lane of the current slot if this HTTP status asks for it. */
     public static void answered(int status) {
         if (status == 429 || status == 503) {
-            currentSlot().ifPresent(Slot::refused);
+            currentSlot().ifPresent(Slot::markThrottled);
         }
     }
 
@@ -140,7 +140,7 @@ public final class Lane {
      * packs.
      */
     public Slot takeIfLarge(long bytes) throws InterruptedIOException {
-        return bytes < 4 * OVERHEAD ? takeNow(bytes) : take(bytes);
+        return bytes < 4 * ROUND_TRIP_BYTES ? takeNow(bytes) : take(bytes);
     }
 
     /** Waits until a request of this size may start. */
@@ -159,65 +159,65 @@ public final class Lane {
     /** Takes a slot immediately, even above the limit. */
     public Slot takeNow(long bytes) {
         Slot slot = enqueue(bytes);
-        slot.hurry();
+        slot.startImmediately();
         return slot;
     }
 
     synchronized Slot enqueue(long bytes) {
         // A limit that smaller requests have earned would flood the line, and pass for its unloaded state.
-        double lastSize = recentBytes * (1 - DECAY) + OVERHEAD;
+        double lastSize = recentBytes * (1 - DECAY) + ROUND_TRIP_BYTES;
         if (running == 0 && bytes > 3 * lastSize) {
-            limit = Math.min(limit, Math.max(2 * FIRST, limit * lastSize / bytes));
+            limit = Math.min(limit, Math.max(2 * INITIAL_LIMIT, limit * lastSize / bytes));
         }
         Slot slot = new Slot(bytes);
         queue.add(slot);
-        admit();
+        admitQueued();
         return slot;
     }
 
     /** Halves the limit, because the service has asked for fewer requests. */
     public synchronized void throttled() {
         throttles++;
-        if (nanos.getAsLong() - throttledAt >= BURST) {
+        if (nanos.getAsLong() - throttledAt >= THROTTLE_BURST_NANOS) {
             throttledAt = nanos.getAsLong();
             limit = Math.max(1, limit / 2);
         }
     }
 
-    private void admit() {
+    private void admitQueued() {
         while (!queue.isEmpty() && running < limit()
-                && (running < FIRST || runningBytes + queue.getFirst().bytes <= MAX_BACKLOG_SECONDS * rate())) {
+                && (running < INITIAL_LIMIT || runningBytes + queue.getFirst().bytes <= MAX_BACKLOG_SECONDS * rate())) {
             queue.removeFirst().start();
         }
     }
 
     private void tick() {
         long now = nanos.getAsLong();
-        streamNanos += (double) running * (now - changed);
-        changed = now;
+        streamNanos += (double) running * (now - lastTickNanos);
+        lastTickNanos = now;
     }
 
     private static int sizeClass(long bytes) {
-        return Long.numberOfLeadingZeros(bytes + OVERHEAD);
+        return Long.numberOfLeadingZeros(bytes + ROUND_TRIP_BYTES);
     }
 
     /** @param concurrency the average number of requests while this one ran */
-    private void learn(long bytes, long took, double concurrency) {
+    private void adjustLimit(long bytes, long took, double concurrency) {
         recentBytes = DECAY * recentBytes + bytes;
         recentNanos = DECAY * recentNanos + took / concurrency;
-        repeats = Math.min(MAX_REPEATS, repeats + REPEATS_EARNED);
+        retryCredit = Math.min(MAX_RETRY_CREDIT, retryCredit + RETRY_CREDIT_PER_SUCCESS);
         Cost cost = costs.computeIfAbsent(sizeClass(bytes), _ -> new Cost());
-        cost.recent += ((double) took / (bytes + OVERHEAD) - cost.recent) / Math.min(++cost.samples, 2 * FIRST);
+        cost.recent += ((double) took / (bytes + ROUND_TRIP_BYTES) - cost.recent) / Math.min(++cost.samples, 2 * INITIAL_LIMIT);
         // At the lowest limit we cause no congestion, so a slowdown resets the baseline.
-        cost.unloaded = cost.samples <= FIRST || limit <= FIRST && concurrency < FIRST + 1
+        cost.unloaded = cost.samples <= INITIAL_LIMIT || limit <= INITIAL_LIMIT && concurrency < INITIAL_LIMIT + 1
                 ? cost.recent
                 : Math.min(cost.unloaded, cost.recent);
         double slowdown = cost.recent / cost.unloaded;
         if (slowdown < GROW_BELOW && 2 * concurrency >= limit) {
-            limit = Math.min(max, limit + (changed - throttledAt < CAUTION ? 1 / limit : 1));
-        } else if (slowdown > SHRINK_ABOVE && limit > FIRST) {
+            limit = Math.min(max, limit + (lastTickNanos - throttledAt < SLOW_GROWTH_NANOS ? 1 / limit : 1));
+        } else if (slowdown > SHRINK_ABOVE && limit > INITIAL_LIMIT) {
             // Requests that began under a higher limit must not lower it again and again.
-            limit = Math.clamp(GROW_BELOW * concurrency / slowdown, Math.max(FIRST, limit - 0.5), limit);
+            limit = Math.clamp(GROW_BELOW * concurrency / slowdown, Math.max(INITIAL_LIMIT, limit - 0.5), limit);
         }
     }
 
@@ -236,7 +236,7 @@ public final class Lane {
         }
 
         /** The client will pause and repeat the request, which must not make it a straggler. */
-        private void refused() {
+        private void markThrottled() {
             synchronized (Lane.this) {
                 wasThrottled = true;
                 throttled();
@@ -263,7 +263,7 @@ public final class Lane {
             running++;
             runningBytes += bytes;
             isRunning = true;
-            begun = changed;
+            begun = lastTickNanos;
             streamNanosBefore = streamNanos;
             admitted.countDown();
         }
@@ -277,7 +277,7 @@ public final class Lane {
         }
 
         /** Lets the request start above the limit. */
-        void hurry() {
+        void startImmediately() {
             synchronized (Lane.this) {
                 if (!isAdmitted() && queue.remove(this)) {
                     start();
@@ -288,7 +288,7 @@ public final class Lane {
         /** Whether the caller should give this request up and send it again, as it is far slower than others. True once at most. */
         public boolean repeatAsStraggler() {
             synchronized (Lane.this) {
-                if (!isRunning || wasRepeated || wasThrottled || repeats < 1 || costs.isEmpty()) {
+                if (!isRunning || wasRepeated || wasThrottled || retryCredit < 1 || costs.isEmpty()) {
                     return false;
                 }
                 var nearest = Collections.min(costs.entrySet(),
@@ -298,10 +298,10 @@ public final class Lane {
                     return false;
                 }
                 Cost usual = nearest.getValue();
-                wasRepeated = nanos.getAsLong() - begun > Math.max(MIN_STRAGGLE,
-                        (long) (STRAGGLER_FACTOR * usual.recent * (bytes + OVERHEAD)));
+                wasRepeated = nanos.getAsLong() - begun > Math.max(MIN_STRAGGLER_NANOS,
+                        (long) (STRAGGLER_FACTOR * usual.recent * (bytes + ROUND_TRIP_BYTES)));
                 if (wasRepeated) {
-                    repeats--;
+                    retryCredit--;
                     repeated++;
                 }
                 return wasRepeated;
@@ -313,8 +313,8 @@ public final class Lane {
             synchronized (Lane.this) {
                 if (isRunning && !wasRepeated) {
                     tick();
-                    long took = Math.max(1, changed - begun);
-                    learn(bytes, took, Math.max(1, (streamNanos - streamNanosBefore) / took));
+                    long took = Math.max(1, lastTickNanos - begun);
+                    adjustLimit(bytes, took, Math.max(1, (streamNanos - streamNanosBefore) / took));
                 }
                 close();
             }
@@ -332,7 +332,7 @@ public final class Lane {
                     queue.remove(this);
                     admitted.countDown();
                 }
-                admit();
+                admitQueued();
             }
         }
     }

@@ -14,16 +14,16 @@ import org.jspecify.annotations.Nullable;
 /** A long range as one stream, fetched by concurrent requests. Without memory it falls back to one request at a time. */
 public final class ParallelRead extends BulkInput {
     /** An unbuffered request ends after so much, and memory is tried again. */
-    private static final int UNBUFFERED = 4 * Window.MAX_RANGE;
+    private static final int MAX_UNBUFFERED_BYTES = 4 * ReadAheadWindow.MAX_RANGE;
     /** Consecutive failures without a byte between them. The source retries a request, but not a body that breaks off. */
-    private static final int RESUMES = 2;
+    private static final int MAX_RESUMES = 2;
 
     private final Lane lane;
     private final TransferMemory memory;
     private final Download.Source source;
     private final long end;
-    private final Window window = new Window();
-    private final Deque<Download> ahead = new ArrayDeque<>();
+    private final ReadAheadWindow window = new ReadAheadWindow();
+    private final Deque<Download> prefetched = new ArrayDeque<>();
     private long position;
     private long requested;
     /** The current range, which is read from its download, or else from a request of its own. */
@@ -55,7 +55,7 @@ public final class ParallelRead extends BulkInput {
         int read = readResuming(target, offset, (int) Math.min(length, rangeEnd - position));
         position += read;
         if (position == rangeEnd) {
-            leaveRange();
+            closeRange();
         }
         return read;
     }
@@ -74,8 +74,8 @@ public final class ParallelRead extends BulkInput {
                 }
                 return read;
             } catch (IOException e) {
-                leaveRange();
-                if (resumes == RESUMES || Thread.currentThread().isInterrupted()) {
+                closeRange();
+                if (resumes == MAX_RESUMES || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
             }
@@ -83,9 +83,9 @@ public final class ParallelRead extends BulkInput {
     }
 
     private void nextRange() {
-        Download next = ahead.peek();
+        Download next = prefetched.peek();
         if (next != null && !next.hasArrived(next.length())) {
-            window.grow(next.length(), Window.max(lane, memory));
+            window.grow(next.length(), ReadAheadWindow.max(lane, memory));
         }
         while (requested < end && requested - position < window.bytes()) {
             long from = requested;
@@ -96,16 +96,16 @@ public final class ParallelRead extends BulkInput {
                 window.shrink();
                 break;
             }
-            ahead.add(started.get());
+            prefetched.add(started.get());
             requested += started.get().length();
         }
-        buffered = ahead.poll();
+        buffered = prefetched.poll();
         rangeStart = position;
-        rangeEnd = position + (buffered == null ? Math.min(UNBUFFERED, end - position) : buffered.length());
+        rangeEnd = position + (buffered == null ? Math.min(MAX_UNBUFFERED_BYTES, end - position) : buffered.length());
         requested = Math.max(requested, rangeEnd);
     }
 
-    private void leaveRange() {
+    private void closeRange() {
         try (Download _ = buffered; InputStream _ = unbuffered) {
             buffered = null;
             unbuffered = null;
@@ -116,8 +116,8 @@ public final class ParallelRead extends BulkInput {
 
     @Override
     public void close() {
-        ahead.reversed().forEach(Download::close);
-        ahead.clear();
-        leaveRange();
+        prefetched.reversed().forEach(Download::close);
+        prefetched.clear();
+        closeRange();
     }
 }

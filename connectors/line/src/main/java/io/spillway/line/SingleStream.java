@@ -13,7 +13,7 @@ public final class SingleStream {
     public static final long MIN_BYTES = 64 << 20;
 
     /** Public clouds answer more slowly than this, so their reads keep using the cache, which saves egress fees. */
-    private static final long NEAR = Duration.ofMillis(10).toNanos();
+    private static final long LOW_LATENCY_NANOS = Duration.ofMillis(10).toNanos();
     /**
      * The measured rate of range reads excludes verification and caching, so a stream at this fraction is just as fast.
      */
@@ -35,7 +35,7 @@ public final class SingleStream {
     }
 
     synchronized void noteResponseTime(long took) {
-        near |= took < NEAR;
+        near |= took < LOW_LATENCY_NANOS;
     }
 
     public synchronized boolean isPreferred() {

@@ -70,7 +70,7 @@ class ParallelReadTest {
                 while (lane.state().running() > 0) {
                     Thread.sleep(1);
                 }
-                assertThat(memory.used()).isLessThanOrEqualTo(4L * Window.MAX_RANGE);
+                assertThat(memory.used()).isLessThanOrEqualTo(4L * ReadAheadWindow.MAX_RANGE);
             }
         }
         assertThat(requests).hasValueLessThan(mebibytes / 2);

@@ -75,7 +75,7 @@ public abstract class ItemBatch implements Item {
     public void plan(Tally tally) throws TransferException, ObjectStoreException {
         lookUp();
         for (Item member : members) {
-            throttle.check();
+            throttle.throwIfStopped();
             member.plan(tally);
         }
     }
@@ -87,7 +87,7 @@ public abstract class ItemBatch implements Item {
             copyTogether();
         }
         for (Item member : members) {
-            throttle.check();
+            throttle.throwIfStopped();
             member.copy(tally);
         }
     }
@@ -96,7 +96,7 @@ public abstract class ItemBatch implements Item {
     public void compare(Tally tally) throws TransferException, ObjectStoreException {
         lookUp();
         for (Item member : members) {
-            throttle.check();
+            throttle.throwIfStopped();
             member.compare(tally);
         }
     }

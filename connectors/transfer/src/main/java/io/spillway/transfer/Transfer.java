@@ -33,22 +33,22 @@ public interface Transfer extends AutoCloseable {
     }
 
     /** Tells the operator how the copy will carry out a plan. */
-    default List<Notice> announce(Tally plan) {
+    default List<Notice> describePlan(Tally plan) {
         return List.of();
     }
 
     /** Returns notices for the operator about the items that this instance has planned. */
-    default List<Notice> planned() {
+    default List<Notice> planNotices() {
         return List.of();
     }
 
-    /** Whether {@link #planned} may announce locks or deletions, so that an interrupted plan has to start again. */
+    /** Whether {@link #planNotices} may announce locks or deletions, so that an interrupted plan has to start again. */
     default boolean plansInOnePass() {
         return false;
     }
 
     /** Adds results that belong to no item, such as extra objects, to a finished comparison. */
-    void conclude(Tally compared) throws ObjectStoreException;
+    void finishComparison(Tally compared) throws ObjectStoreException;
 
     @Override
     default void close() {}

@@ -105,7 +105,7 @@ public record TransferRequest(Route route, AccountName account, ContainerName bu
     }
 
     /** Returns the wait category for I/O on the external source or destination. */
-    public Wait outside() {
+    public Wait externalWait() {
         return route instanceof Route.FromS3 ? Wait.LINE : Wait.FOLDER;
     }
 

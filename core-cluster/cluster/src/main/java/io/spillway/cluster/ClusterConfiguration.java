@@ -77,7 +77,7 @@ public record ClusterConfiguration(Path directory, List<Path> volumes, VolumeOwn
      */
     public record Services(String location, Map<String, String> tags, Map<Path, Set<String>> slots, Scoring scoring,
             Duration verifyEvery, boolean storageOnly, Duration replaceAfter) {
-        public static final Services DEFAULT = new Services("", Map.of(), Map.of(), Scoring.USUAL,
+        public static final Services DEFAULT = new Services("", Map.of(), Map.of(), Scoring.DEFAULT,
                 Duration.ofDays(30), false, Duration.ofMinutes(10));
 
         public Services {
@@ -99,12 +99,12 @@ public record ClusterConfiguration(Path directory, List<Path> volumes, VolumeOwn
         public static final Profile NORMAL = new Profile(256, 512, 256, ReplicatedLogSettings.NORMAL);
 
         /** Keeps this many container files open; 0 changes nothing. */
-        public Profile opening(int containers) {
+        public Profile withOpenContainers(int containers) {
             return containers == 0 ? this : new Profile(containers, writeBuffers, readBuffers, log);
         }
 
         /** Grows the buffer pools for this many concurrent requests. Buffers are allocated on first use. */
-        public Profile serving(int requests) {
+        public Profile withConcurrentRequests(int requests) {
             return new Profile(openContainers, Math.max(writeBuffers, 2 * requests),
                     Math.max(readBuffers, 2 * requests), log);
         }

@@ -18,7 +18,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-import io.spillway.cluster.account.ClientUse;
+import io.spillway.cluster.account.ClientActivity;
 import io.spillway.cluster.account.QuotaCheck;
 import io.spillway.cluster.api.imports.ObjectImports;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
@@ -59,7 +59,7 @@ import io.spillway.cluster.store.ClusterObjectStore;
 import io.spillway.cluster.store.LocalNode;
 import io.spillway.cluster.store.LocalReplicas;
 import io.spillway.cluster.store.OpenReads;
-import io.spillway.cluster.store.ReadNotes;
+import io.spillway.cluster.store.ReadTracker;
 import io.spillway.cluster.store.RecalledChunks;
 import io.spillway.cluster.store.RestoreEvents;
 import io.spillway.cluster.store.ScannerKeys;
@@ -72,10 +72,10 @@ import io.spillway.cluster.upkeep.LocalCollector;
 import io.spillway.cluster.upkeep.Marks;
 import io.spillway.cluster.upkeep.NodeGeneration;
 import io.spillway.cluster.upkeep.OrphanSweep;
-import io.spillway.cluster.upkeep.OtherNodes;
+import io.spillway.cluster.upkeep.PeerMonitor;
 import io.spillway.cluster.upkeep.Repair;
 import io.spillway.cluster.upkeep.UpkeepJobs;
-import io.spillway.cluster.upkeep.Verification;
+import io.spillway.cluster.upkeep.ChunkScrubber;
 import io.spillway.cluster.upkeep.VolumeSweeper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,36 +83,36 @@ import org.slf4j.LoggerFactory;
 /** A running node: its volumes, directory, object store and maintenance tasks. */
 public final class ClusterNode implements AutoCloseable {
     /** Only the scrub detects a revert that is shorter than this interval. */
-    private static final Duration GENERATION_EVERY = Duration.ofSeconds(5);
+    private static final Duration REVERT_CHECK_INTERVAL = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
     /** A task stops at its next file, which may take this long on a slow disk. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
     /** How long a request waits for a buffer before it is told to retry. */
-    private static final Duration BUFFER_PATIENCE = Duration.ofSeconds(10);
-    private static final Duration NOTES_EVERY = Duration.ofMinutes(1);
+    private static final Duration BUFFER_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration READ_FLUSH_INTERVAL = Duration.ofMinutes(1);
     /** A poll costs only one read of the work index, so deleted space can be reclaimed promptly. */
-    public static final Duration COLLECT_EVERY = Duration.ofSeconds(10);
+    public static final Duration GC_INTERVAL = Duration.ofSeconds(10);
 
-    private static final Duration GROUPS_EVERY = Duration.ofSeconds(1);
-    private static final Duration INDEX_EVERY = Duration.ofSeconds(30);
-    private static final Duration DOUBTS_EVERY = Duration.ofSeconds(10);
-    private static final Duration FORGET_EVERY = Duration.ofMinutes(1);
-    private static final Duration DRIVE_ON_EVERY = Duration.ofMinutes(1);
-    private static final Duration KEEP_ROOM_EVERY = Duration.ofSeconds(10);
+    private static final Duration GROUP_BALANCE_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration CHUNK_INDEX_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration SUSPECT_CHECK_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration DAMAGE_EXPIRY_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration CONTAINER_RESUME_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration SPACE_RESERVE_INTERVAL = Duration.ofSeconds(10);
     /** A busy bucket makes roughly ten thousand changes in this interval. */
-    private static final Duration BOUND_LOGS_EVERY = Duration.ofSeconds(10);
-    private static final Duration IDLE_UPLOADS_EVERY = Duration.ofHours(1);
-    private static final Duration SWEEP_EVERY = Duration.ofHours(12);
+    private static final Duration CHANGE_LOG_TRIM_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration IDLE_UPLOAD_CHECK_INTERVAL = Duration.ofHours(1);
+    private static final Duration ORPHAN_SWEEP_INTERVAL = Duration.ofHours(12);
     /** Each run opens every bucket's file. */
-    private static final Duration TRIM_EVERY = Duration.ofHours(6);
-    private static final Duration RESTORE_LOSSES_EVERY = Duration.ofSeconds(10);
+    private static final Duration OPERATION_TRIM_INTERVAL = Duration.ofHours(6);
+    private static final Duration RESTORE_LOSS_SYNC_INTERVAL = Duration.ofSeconds(10);
 
-    private final Closing closing;
+    private final ResourceStack resources;
     private final Conscience conscience;
     private final DirectoryEngine directory;
-    private final ReadNotes notes;
+    private final ReadTracker notes;
     private final RestoreEvents restoreEvents;
-    private final ClientUse clients;
+    private final ClientActivity clients;
     private final ClusterObjectStore store;
     private final Function<RemoteChunks, ObjectReader> readers;
     private final LocalChunks localChunks;
@@ -122,7 +122,7 @@ public final class ClusterNode implements AutoCloseable {
     private final VersionRewrites rewrites;
     private final Salvages salvages;
 
-    private final Verification verification;
+    private final ChunkScrubber verification;
     private final NodeGeneration generation;
     private final ArrivingChunks arriving;
     private final RestoreLosses restoreLosses;
@@ -130,7 +130,7 @@ public final class ClusterNode implements AutoCloseable {
     private final GroupBalancer groupBalancer;
     private final OpenReads reads = new OpenReads();
     private final BlockBuffers readBuffers;
-    private volatile Optional<OtherNodes> others = Optional.empty();
+    private volatile Optional<PeerMonitor> peers = Optional.empty();
 
     /**
      * The node's injected dependencies.
@@ -139,14 +139,14 @@ public final class ClusterNode implements AutoCloseable {
      * @param ticks a monotonic clock in nanoseconds
      * @param random a secure, thread-safe generator
      */
-    public record Surroundings(Authoriser authoriser, RemoteChunks remote, Clock clock, LongSupplier ticks,
+    public record Dependencies(Authoriser authoriser, RemoteChunks remote, Clock clock, LongSupplier ticks,
             RandomGenerator random, EncryptionSettings encryption) {
-        public Surroundings(Authoriser authoriser, RemoteChunks remote, Clock clock, LongSupplier ticks,
+        public Dependencies(Authoriser authoriser, RemoteChunks remote, Clock clock, LongSupplier ticks,
                 RandomGenerator random) {
             this(authoriser, remote, clock, ticks, random, EncryptionSettings.NONE);
         }
 
-        public Surroundings(Authoriser authoriser, RemoteChunks remote, Clock clock, RandomGenerator random) {
+        public Dependencies(Authoriser authoriser, RemoteChunks remote, Clock clock, RandomGenerator random) {
             this(authoriser, remote, clock, System::nanoTime, random);
         }
     }
@@ -158,26 +158,26 @@ public final class ClusterNode implements AutoCloseable {
      * @throws ChunkException.VolumeRefused if a volume is foreign or on an unfit file system, or none is there and there are no other nodes
      * @throws IOException if the directory's log or one of its files is missing or damaged
      */
-    public static ClusterNode open(ClusterConfiguration configuration, Surroundings around)
+    public static ClusterNode open(ClusterConfiguration configuration, Dependencies dependencies)
             throws ChunkException.VolumeRefused, IOException {
-        Closing closing = new Closing();
+        ResourceStack resources = new ResourceStack();
         boolean whole = false;
         try {
-            ClusterNode node = new ClusterNode(configuration, around, closing);
+            ClusterNode node = new ClusterNode(configuration, dependencies, resources);
             whole = true;
             return node;
         } finally {
             if (!whole) {
-                closing.close();
+                resources.close();
             }
         }
     }
 
-    private ClusterNode(ClusterConfiguration configuration, Surroundings around, Closing closing)
+    private ClusterNode(ClusterConfiguration configuration, Dependencies dependencies, ResourceStack resources)
             throws ChunkException.VolumeRefused, IOException {
-        this.closing = closing;
+        this.resources = resources;
         ClusterConfiguration.Storage storage = configuration.storage();
-        readBuffers = new BlockBuffers(configuration.profile().readBuffers(), BUFFER_PATIENCE);
+        readBuffers = new BlockBuffers(configuration.profile().readBuffers(), BUFFER_TIMEOUT);
         List<ChunkVolume> volumes = new ArrayList<>();
         Map<VolumeId, Set<String>> slots = new HashMap<>();
         Map<VolumeId, String> folders = new HashMap<>();
@@ -185,7 +185,7 @@ public final class ClusterNode implements AutoCloseable {
         List<String> absent = new ArrayList<>();
         for (Path folder : configuration.volumes()) {
             try {
-                ChunkVolume volume = closing.opened(DirectoryChunkVolume.open(folder, configuration.identity(),
+                ChunkVolume volume = resources.register(DirectoryChunkVolume.open(folder, configuration.identity(),
                         new VolumeSettings(storage.reserve(), readBuffers)));
                 volumes.add(volume);
                 slots.put(volume.id(), services.slots().getOrDefault(folder, Set.of()));
@@ -202,90 +202,90 @@ public final class ClusterNode implements AutoCloseable {
         conscience = new Conscience(volumes,
                 new NodeFacts(0, services.location(), services.tags(), slots, folders, Map.of(), absent,
                         storage.policies().digest()),
-                services.scoring(), restored.map(RestoredMark::lost).orElse(Set.of()), around.clock());
-        directory = closing.opened(
-                DirectoryEngine.open(configuration.directorySettings(), configuration.member(), around.clock(),
-                        around.ticks(), around.random()));
-        ExecutorService threads = closing.opened(Executors.newVirtualThreadPerTaskExecutor());
-        notes = new ReadNotes(around.clock(),
-                new ScannerKeys(directory.texts(), directory.levels(), directory::settingsStamp));
+                services.scoring(), restored.map(RestoredMark::lost).orElse(Set.of()), dependencies.clock());
+        directory = resources.register(
+                DirectoryEngine.open(configuration.directorySettings(), configuration.member(), dependencies.clock(),
+                        dependencies.ticks(), dependencies.random()));
+        ExecutorService threads = resources.register(Executors.newVirtualThreadPerTaskExecutor());
+        notes = new ReadTracker(dependencies.clock(),
+                new ScannerKeys(directory.stateStore(), directory.levels(), directory::settingsStamp));
         StoreSettings settings = new StoreSettings(configuration.identity().node(), storage.metachunkBytes(),
                 storage.inlineBytes(), storage.policies(), storage.graces(), storage.longestRetention(), readBuffers,
-                new BlockBuffers(configuration.profile().writeBuffers(), BUFFER_PATIENCE),
-                new StripeBuffers(configuration.profile().writeBuffers(), BUFFER_PATIENCE));
-        clients = new ClientUse(around.authoriser());
+                new BlockBuffers(configuration.profile().writeBuffers(), BUFFER_TIMEOUT),
+                new StripeBuffers(configuration.profile().writeBuffers(), BUFFER_TIMEOUT));
+        clients = new ClientActivity(dependencies.authoriser());
         collector = new LocalCollector(directory.led().garbage(), new LocalReplicas(conscience), this::openReads,
                 clients::isRecent,
-                around.clock());
-        LocalNode local = new LocalNode(settings, directory, conscience, reads, around.remote(),
-                directory::hasRoomForBytes, threads, around.clock(), around.random());
-        conscience.marked(Marks.of(directory));
+                dependencies.clock());
+        LocalNode local = new LocalNode(settings, directory, conscience, reads, dependencies.remote(),
+                directory::hasSpaceForInline, threads, dependencies.clock(), dependencies.random());
+        conscience.setMarks(Marks.load(directory));
         NodeId self = configuration.identity().node();
-        repair = new Repair(directory, conscience, storage.policies(), self, around.clock(), around.random());
+        repair = new Repair(directory, conscience, storage.policies(), self, dependencies.clock(), dependencies.random());
 
         generation = new NodeGeneration(directory, conscience, self,
-                configuration.directory().resolveSibling("directory.generation"), around.clock());
-        verification = new Verification(directory, conscience, repair, generation, self, services.verifyEvery(),
-                around.clock());
-        var encryption = new ObjectEncryption(directory, around.encryption());
-        Authoriser quotas = new QuotaCheck(clients, directory, collector::stillRead);
+                configuration.directory().resolveSibling("directory.generation"), dependencies.clock());
+        verification = new ChunkScrubber(directory, conscience, repair, generation, self, services.verifyEvery(),
+                dependencies.clock());
+        var encryption = new ObjectEncryption(directory, dependencies.encryption());
+        Authoriser quotas = new QuotaCheck(clients, directory, collector::pinnedBytes);
         store = new ClusterObjectStore(local, quotas, notes, encryption);
-        restoreEvents = new RestoreEvents(local, directory.texts());
-        store.announceBy(restoreEvents);
-        readers = remote -> new ClusterObjectStore(local.reading(remote), around.authoriser(), notes, encryption)
+        restoreEvents = new RestoreEvents(local, directory.stateStore());
+        store.setRestoreEvents(restoreEvents);
+        readers = remote -> new ClusterObjectStore(local.withRemote(remote), dependencies.authoriser(), notes, encryption)
                 .storedBytes();
         rewrites = new VersionRewrites(local, quotas, encryption);
-        upkeep = new UpkeepJobs(directory.texts(), around.clock(), conscience, repair, verification,
-                new Balancer(directory, conscience, storage.policies(), self, around.clock(), around.random()),
-                new EncryptionJob(directory, encryption, rewrites, self, around.clock()),
-                around.encryption().existing());
-        localChunks = new RecalledChunks(local, () -> Verification.damagedOwners(directory),
+        upkeep = new UpkeepJobs(directory.stateStore(), dependencies.clock(), conscience, repair, verification,
+                new Balancer(directory, conscience, storage.policies(), self, dependencies.clock(), dependencies.random()),
+                new EncryptionJob(directory, encryption, rewrites, self, dependencies.clock()),
+                dependencies.encryption().existing());
+        localChunks = new RecalledChunks(local, () -> ChunkScrubber.damagedOwners(directory),
                 () -> restoreLosses().hasList());
-        arriving = closing.opened(new ArrivingChunks(local, directory.stream()));
-        groupBalancer = new GroupBalancer(directory, () -> Marks.conditions(conscience), services.replaceAfter());
-        configuration.member().ifPresent(this::look);
-        restoreLosses = new RestoreLosses(directory.texts(), configuration.directory());
+        arriving = resources.register(new ArrivingChunks(local, directory.stream()));
+        groupBalancer = new GroupBalancer(directory, () -> Marks.placementConditions(conscience), services.replaceAfter());
+        configuration.member().ifPresent(this::startClusterTasks);
+        restoreLosses = new RestoreLosses(directory.stateStore(), configuration.directory());
         readRestoreLosses();
-        sweeper = new VolumeSweeper(directory.texts());
-        List<PeriodicTask> tasks = maintenance(storage);
-        closing.opened(() -> PeriodicTask.drain(tasks, STOP_TIMEOUT));
+        sweeper = new VolumeSweeper(directory.stateStore());
+        List<PeriodicTask> tasks = maintenanceTasks(storage);
+        resources.register(() -> PeriodicTask.drain(tasks, STOP_TIMEOUT));
         tasks.forEach(PeriodicTask::start);
-        closing.opened(upkeep).start();
-        closing.opened(sweeper);
-        closing.opened(repair);
+        resources.register(upkeep).start();
+        resources.register(sweeper);
+        resources.register(repair);
 
-        salvages = closing.opened(new Salvages(directory, local, configuration.directory().resolveSibling("salvage")));
+        salvages = resources.register(new Salvages(directory, local, configuration.directory().resolveSibling("salvage")));
     }
 
-    private void look(GroupMember self) {
-        others = Optional.of(closing.opened(new OtherNodes(self, directory, conscience, readBuffers, clients)));
-        closing.opened(PeriodicTask.diskBound("balance groups", GROUPS_EVERY, groupBalancer::run).start());
-        closing.opened(PeriodicTask.diskBound("move buckets", GROUPS_EVERY, directory.groups().moves()::run).start());
+    private void startClusterTasks(GroupMember self) {
+        peers = Optional.of(resources.register(new PeerMonitor(self, directory, conscience, readBuffers, clients)));
+        resources.register(PeriodicTask.diskBound("balance groups", GROUP_BALANCE_INTERVAL, groupBalancer::run).start());
+        resources.register(PeriodicTask.diskBound("move buckets", GROUP_BALANCE_INTERVAL, directory.groups().moves()::run).start());
     }
 
     private Map<ChunkReplica, Long> openReads() throws IOException {
-        return others.isPresent() ? others.get().reads(reads) : reads.files();
+        return peers.isPresent() ? peers.get().pinnedFiles(reads) : reads.pinnedFiles();
     }
 
     /** Makes this standalone node the first member of a cluster. */
-    public void found(GroupMember self) throws IOException {
-        directory.found(self);
-        look(self);
+    public void bootstrapCluster(GroupMember self) throws IOException {
+        directory.bootstrapGroup(self);
+        startClusterTasks(self);
     }
 
     /** Returns the handler of requests from other nodes. */
     public NodeCall.Service service() {
         NodeCall.Service ofDirectory = directory.service();
-        NodeCall.Service ofChunks = new ChunkService(conscience.own());
+        NodeCall.Service ofChunks = new ChunkService(conscience.localVolumes());
         return call -> {
             if (call.path().startsWith(ChunkService.PATH)) {
                 ofChunks.serve(call);
-            } else if (call.path().equals(OtherNodes.FACTS)) {
-                OtherNodes.tellFacts(call, conscience);
-            } else if (call.path().equals(OtherNodes.FOR_LEADER)) {
-                OtherNodes.tellLeader(call, conscience, clients, others.map(OtherNodes::news).orElse(""));
-            } else if (call.path().equals(OtherNodes.READS)) {
-                OtherNodes.tellReads(call, directory, reads);
+            } else if (call.path().equals(PeerMonitor.STATUS_PATH)) {
+                PeerMonitor.serveStatus(call, conscience);
+            } else if (call.path().equals(PeerMonitor.LEADER_PROBE_PATH)) {
+                PeerMonitor.serveLeaderProbe(call, conscience, clients, peers.map(PeerMonitor::gossip).orElse(""));
+            } else if (call.path().equals(PeerMonitor.READS_PATH)) {
+                PeerMonitor.serveOpenReads(call, directory, reads);
             } else {
                 ofDirectory.serve(call);
             }
@@ -293,7 +293,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private PeriodicTask onLeader(String name, Duration interval, PeriodicTask.Work work) {
-        return PeriodicTask.diskBound(name, interval, work.onlyIf(directory::leads));
+        return PeriodicTask.diskBound(name, interval, work.onlyIf(directory::isLeader));
     }
 
     /** Defines a task that each leader of a group runs for its own buckets. */
@@ -305,46 +305,46 @@ public final class ClusterNode implements AutoCloseable {
         return restoreEvents;
     }
 
-    public ReadNotes readNotes() {
+    public ReadTracker readNotes() {
         return notes;
     }
 
     /** The tasks may overlap: only the sweep walks the volumes, and it must not delay the rest. */
-    private List<PeriodicTask> maintenance(ClusterConfiguration.Storage storage) {
-        return List.of(PeriodicTask.diskBound("note reads", NOTES_EVERY, () -> notes.flush(directory)),
-                PeriodicTask.diskBound("announce restores", NOTES_EVERY, () -> {
-                    if (directory.leads()) {
-                        restoreEvents.announce();
+    private List<PeriodicTask> maintenanceTasks(ClusterConfiguration.Storage storage) {
+        return List.of(PeriodicTask.diskBound("note reads", READ_FLUSH_INTERVAL, () -> notes.flush(directory)),
+                PeriodicTask.diskBound("announce restores", READ_FLUSH_INTERVAL, () -> {
+                    if (directory.isLeader()) {
+                        restoreEvents.announceCompleted();
                     } else {
-                        restoreEvents.count();
+                        restoreEvents.refreshPendingCount();
                     }
                 }),
-                onLeader("index chunks", INDEX_EVERY, repair::indexBuckets),
-                onGroupLeaders("collect garbage", COLLECT_EVERY, collector::run),
-                PeriodicTask.diskBound("replace damaged copies", DOUBTS_EVERY, verification::lookAtDoubts),
-                PeriodicTask.diskBound("detect a revert", GENERATION_EVERY, () -> {
+                onLeader("index chunks", CHUNK_INDEX_INTERVAL, repair::indexBuckets),
+                onGroupLeaders("collect garbage", GC_INTERVAL, collector::run),
+                PeriodicTask.diskBound("replace damaged copies", SUSPECT_CHECK_INTERVAL, verification::verifySuspects),
+                PeriodicTask.diskBound("detect a revert", REVERT_CHECK_INTERVAL, () -> {
                     if (directory.groups().hasPeers() && generation.advance()) {
-                        upkeep.wake(Verification.NAME);
+                        upkeep.wake(ChunkScrubber.NAME);
                     }
                 }),
-                onLeader("forget old damage", FORGET_EVERY, verification::forgetOldDamage),
-                onLeader("drive containers on", DRIVE_ON_EVERY, directory::driveOn),
-                PeriodicTask.diskBound("keep room for deletes", KEEP_ROOM_EVERY, directory::keepRoom),
-                onLeader("bound change logs", BOUND_LOGS_EVERY,
+                onLeader("forget old damage", DAMAGE_EXPIRY_INTERVAL, verification::clearStaleDamage),
+                onLeader("drive containers on", CONTAINER_RESUME_INTERVAL, directory::resumePendingContainers),
+                PeriodicTask.diskBound("keep room for deletes", SPACE_RESERVE_INTERVAL, directory::reserveDiskSpace),
+                onLeader("bound change logs", CHANGE_LOG_TRIM_INTERVAL,
                         () -> directory.boundChangeLogs(storage.keptChanges())),
-                onGroupLeaders("abort idle uploads", IDLE_UPLOADS_EVERY,
+                onGroupLeaders("abort idle uploads", IDLE_UPLOAD_CHECK_INTERVAL,
                         () -> directory.led().abortIdleUploads(storage.idleUploads())),
-                onGroupLeaders("trim operations", TRIM_EVERY, directory.led()::trimOperations),
-                PeriodicTask.diskBound("share restore losses", RESTORE_LOSSES_EVERY, () -> {
+                onGroupLeaders("trim operations", OPERATION_TRIM_INTERVAL, directory.led()::trimOperations),
+                PeriodicTask.diskBound("share restore losses", RESTORE_LOSS_SYNC_INTERVAL, () -> {
                     restoreLosses.publishIfMissing();
                     readRestoreLosses();
                 }),
-                PeriodicTask.diskBound("sweep orphans", SWEEP_EVERY, () -> sweeper.run(conscience.own(),
+                PeriodicTask.diskBound("sweep orphans", ORPHAN_SWEEP_INTERVAL, () -> sweeper.run(conscience.localVolumes(),
                         new OrphanSweep(directory, storage.orphanAge(), restoreLosses.mark().map(RestoredMark::at)))));
     }
 
     private void readRestoreLosses() throws IOException {
-        restoreLosses.mark().map(RestoredMark::lost).ifPresent(conscience::restoredWithout);
+        restoreLosses.mark().map(RestoredMark::lost).ifPresent(conscience::setLostInRestore);
     }
 
     public RestoreLosses restoreLosses() {
@@ -352,14 +352,14 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** Installs the functions on GET and PUT. Call it before a front end opens its port. */
-    public void filterBy(ObjectFilters filters) {
-        store.filterBy(filters);
+    public void setFilters(ObjectFilters filters) {
+        store.setFilters(filters);
     }
 
     /** Installs the cache for clients' reads from far targets, which closes with the node. */
     public ReadCache openCache(Path folder, long size, LongSupplier freeSpace) {
-        ReadCache cache = closing.opened(new ReadCache(folder, size, freeSpace, directory, directory.changeLog()));
-        store.cacheIn(cache);
+        ReadCache cache = resources.register(new ReadCache(folder, size, freeSpace, directory, directory.changeLog()));
+        store.setCache(cache);
         return cache;
     }
 
@@ -376,7 +376,7 @@ public final class ClusterNode implements AutoCloseable {
         return store.batchReads();
     }
 
-    public boolean isInUse() {
+    public boolean hasActiveClients() {
         return clients.isRecent();
     }
 
@@ -416,14 +416,14 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** Returns the scrubber of chunk files. */
-    public Verification verification() {
+    public ChunkScrubber verification() {
         return verification;
     }
 
     /** Sets or clears an operator's mark on a node or volume. */
-    public void mark(String id, Optional<Mark> mark) throws ObjectStoreException {
+    public void setMark(String id, Optional<Mark> mark) throws ObjectStoreException {
         Marks.set(directory, id, mark);
-        conscience.marked(Marks.of(directory));
+        conscience.setMarks(Marks.load(directory));
     }
 
     /** The volumes and their scores. */
@@ -447,16 +447,16 @@ public final class ClusterNode implements AutoCloseable {
     /** Stops maintenance, waits for running writes, and closes the directory and then the volumes. */
     @Override
     public void close() {
-        closing.close();
+        resources.close();
     }
 
     /** Closes resources in reverse order of opening, and continues after a failure. */
-    static final class Closing implements AutoCloseable {
-        private static final Logger LOG = LoggerFactory.getLogger(Closing.class);
+    static final class ResourceStack implements AutoCloseable {
+        private static final Logger LOG = LoggerFactory.getLogger(ResourceStack.class);
 
         private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
-        <T extends AutoCloseable> T opened(T part) {
+        <T extends AutoCloseable> T register(T part) {
             opened.push(part);
             return part;
         }

@@ -65,7 +65,7 @@ class ClusterNodeRestartTest {
         }
 
         @Override
-        public Map<ChecksumAlgorithm, byte[]> expected() {
+        public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
             return Map.of();
         }
     }
@@ -108,7 +108,7 @@ class ClusterNodeRestartTest {
         Files.move(folder.resolve("two"), folder.resolve("away"));
         Files.createDirectory(folder.resolve("two"));
         try (ClusterNode node = onDisk.open(new AccountAuthoriser())) {
-            assertThat(node.conscience().own()).hasSize(1);
+            assertThat(node.conscience().localVolumes()).hasSize(1);
             assertThat(node.conscience().nodeScores()).singleElement()
                     .satisfies(self -> assertThat(self.facts().absent())
                             .containsExactly(folder.resolve("two").toString()));
@@ -118,7 +118,7 @@ class ClusterNodeRestartTest {
         Files.delete(folder.resolve("two"));
         Files.move(folder.resolve("away"), folder.resolve("two"));
         try (ClusterNode node = onDisk.open(new AccountAuthoriser())) {
-            assertThat(node.conscience().own()).hasSize(2);
+            assertThat(node.conscience().localVolumes()).hasSize(2);
             assertThat(read(node)).isEqualTo("body");
         }
     }

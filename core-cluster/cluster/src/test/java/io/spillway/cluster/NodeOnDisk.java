@@ -73,6 +73,6 @@ public record NodeOnDisk(Path folder, VolumeOwner owner, int inlineBytes) {
                 new ClusterConfiguration(folder.resolve("directory"), volumes(), owner, storage,
                         ClusterConfiguration.Services.DEFAULT, ClusterConfiguration.Profile.NORMAL, Map.of(),
                         Optional.empty()),
-                new ClusterNode.Surroundings(authoriser, RemoteChunks.NONE, clock, ticks, new SecureRandom()));
+                new ClusterNode.Dependencies(authoriser, RemoteChunks.NONE, clock, ticks, new SecureRandom()));
     }
 }

@@ -39,7 +39,7 @@ import io.spillway.cluster.api.object.SourceHistory;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.directory.NamespaceCommand;
-import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.cluster.directory.sqlite.DirectoryCounters;
 import io.spillway.cluster.store.AccountAuthoriser;
 import io.spillway.policy.fact.Facts.ElapsedFact;
@@ -92,7 +92,7 @@ class ObjectImportsTest {
         ObjectLock lock = new ObjectLock(
                 Optional.of(new ObjectLock.Retention(ObjectLock.Mode.COMPLIANCE, OLD.plusSeconds(60))),
                 Optional.empty());
-        node.imports().importObject(CONTEXT, request().locked(lock),
+        node.imports().importObject(CONTEXT, request().withLock(lock),
                 new SourceHistory(OLD, Optional.of("abc-2"), List.of(7L, 3L)), BytesSource.of(new byte[10]));
 
         ObjectStat stat = node.store().stat(CONTEXT, ObjectRef.current(BUCKET, KEY));
@@ -136,11 +136,11 @@ class ObjectImportsTest {
     void aPolicyThatHasReviewedTheBucketSeesAnOldArrival() throws Exception {
         Candidates candidates = node.directory().candidates();
         Instant now = Instant.now();
-        var review = new Candidates.Review("p", 1, now, candidates.standing(ref).time(), now);
+        var review = new Candidates.Review("p", 1, now, candidates.scanState(ref).time(), now);
         importAt(OLD);
 
         var old = new Predicate.ElapsedIs(ElapsedFact.AGE, Relation.GREATER, Duration.ofDays(730));
-        Candidates.Walk walk = candidates.changed(ref, new Candidates.Changed(old, List.of(old), review, now));
+        Candidates.VersionCursor walk = candidates.scanChanged(ref, new Candidates.IncrementalScan(old, List.of(old), review, now));
         assertThat(walk.next(10).orElseThrow()).singleElement().extracting(Candidates.Candidate::created)
                 .isEqualTo(OLD);
     }
@@ -154,8 +154,8 @@ class ObjectImportsTest {
         importAt(OLD.plusSeconds(200));
 
         Candidates candidates = node.directory().candidates();
-        assertThat(candidates.place(ref, KEY, first).orElseThrow().replaced()).isEqualTo(OLD.plusSeconds(100));
-        assertThat(candidates.place(ref, KEY, newer).orElseThrow().replaced()).isAfterOrEqualTo(before);
+        assertThat(candidates.versionPosition(ref, KEY, first).orElseThrow().replaced()).isEqualTo(OLD.plusSeconds(100));
+        assertThat(candidates.versionPosition(ref, KEY, newer).orElseThrow().replaced()).isAfterOrEqualTo(before);
     }
 
     @Test
@@ -264,7 +264,7 @@ class ObjectImportsTest {
 
     @Test
     void belowLevel26ABatchCommitsEachObjectAlone(@TempDir Path old) throws Exception {
-        try (var empty = NamespaceRefit.open(Files.createDirectory(old.resolve("directory")).resolve("directory.db"))) {
+        try (var empty = NamespaceRestore.open(Files.createDirectory(old.resolve("directory")).resolve("directory.db"))) {
             empty.commit(0);
         }
         node.close();

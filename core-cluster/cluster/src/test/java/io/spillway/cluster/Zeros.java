@@ -32,7 +32,7 @@ public final class Zeros implements ObjectSource {
     }
 
     @Override
-    public Map<ChecksumAlgorithm, byte[]> expected() {
+    public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
         return Map.of();
     }
 }

@@ -100,21 +100,21 @@ final class ContainerReader {
     }
 
     private void read() {
-        forEach(old, "SELECT id, state, live, time FROM write", row -> into.write(new WriteId(hex(row, 1)),
+        forEach(old, "SELECT id, state, live, time FROM write", row -> into.addWrite(new WriteId(hex(row, 1)),
                 WRITE_STATES.get(row.integer(2)), row.number(3), time(row, 4)));
         forEach(old,
                 "SELECT owner, write, idx, position, length, blocks, inline IS NOT NULL, inline, local, remote FROM metachunk",
-                this::metachunk);
-        forEach(old, "SELECT due, write, note FROM garbage ORDER BY id", this::garbage);
-        forEach(old, "SELECT id, head, begun, completed FROM upload", this::upload);
-        forEach(old, "SELECT upload, write, number, size, etag, checksums, modified FROM part", this::part);
+                this::importMetachunk);
+        forEach(old, "SELECT due, write, note FROM garbage ORDER BY id", this::importGarbage);
+        forEach(old, "SELECT id, head, begun, completed FROM upload", this::importUpload);
+        forEach(old, "SELECT upload, write, number, size, etag, checksums, modified FROM part", this::importPart);
         forEach(old, """
                 SELECT version, key, size, etag, policy, created, modified, last_read, attributes.value, remote.object
-                FROM version LEFT JOIN attributes USING (version) LEFT JOIN remote USING (version)""", this::version);
-        forEach(old, "SELECT body FROM intent WHERE open=1", this::attempt);
+                FROM version LEFT JOIN attributes USING (version) LEFT JOIN remote USING (version)""", this::importVersion);
+        forEach(old, "SELECT body FROM intent WHERE open=1", this::importAttempt);
     }
 
-    private void metachunk(Row row) throws SQLException {
+    private void importMetachunk(Row row) throws SQLException {
         Location location;
         if (row.integer(7) == 1) {
             location = new Location.Inline(new InlineBytes(row.bytes(8)));
@@ -123,51 +123,51 @@ final class ContainerReader {
         } else {
             location = new Location.Remote(Cbor.decode(row.bytes(10), RemoteCopy.class));
         }
-        into.metachunk(new WriteId(hex(row, 1)), new WriteId(hex(row, 2)),
+        into.addMetachunk(new WriteId(hex(row, 1)), new WriteId(hex(row, 2)),
                 new Metachunk(row.integer(3), row.number(4), row.number(5), new BlockCrcs(row.bytes(6)), location));
     }
 
-    private void garbage(Row row) throws SQLException {
+    private void importGarbage(Row row) throws SQLException {
         switch (Cbor.decode(row.bytes(3), GarbageNote.class)) {
-            case GarbageNote.LocalChunks chunks -> into.garbageChunks(new WriteId(hex(row, 2)), chunks.replicas());
-            case GarbageNote.RemoteBytes bytes -> into.garbageObject(withCrc(bytes.remote()), time(row, 1));
-            case GarbageNote.RemoteAttempt attempt -> into.garbageAttempt(attempt.target(), attempt.fingerprint(),
+            case GarbageNote.LocalChunks chunks -> into.addGarbageChunks(new WriteId(hex(row, 2)), chunks.replicas());
+            case GarbageNote.RemoteBytes bytes -> into.addGarbageObject(withCrc(bytes.remote()), time(row, 1));
+            case GarbageNote.RemoteAttempt attempt -> into.addGarbageAttempt(attempt.target(), attempt.fingerprint(),
                     attempt.bucket(), attempt.remoteKey(), attempt.uploadId());
             case GarbageNote other ->
                 throw new DamagedFileException(old.file() + " holds a note that format 1 did not have: " + other);
         }
     }
 
-    private void upload(Row row) throws SQLException {
+    private void importUpload(Row row) throws SQLException {
         OldUpload head = Cbor.decode(row.bytes(2), OldUpload.class);
-        into.upload(new UploadEntry(new UploadId(hex(row, 1)),
+        into.addUpload(new UploadEntry(new UploadId(hex(row, 1)),
                 new UploadHead(head.key(), head.attributes(), Tags.NONE, head.checksum(), head.kind(),
                         head.storagePolicy(), head.condition()),
                 time(row, 3),
                 Optional.ofNullable(row.bytesOrNull(4)).map(HexFormat.of()::formatHex).map(VersionId::new)));
     }
 
-    private void part(Row row) throws SQLException {
-        into.part(
+    private void importPart(Row row) throws SQLException {
+        into.addPart(
                 new CommitPart(container, new UploadId(hex(row, 1)), new WriteId(hex(row, 2)), row.integer(3),
                         row.number(4), row.text(5), Cbor.decodeList(row.bytes(6), Checksum.class), List.of()),
                 time(row, 7));
     }
 
-    private void version(Row row) throws SQLException {
+    private void importVersion(Row row) throws SQLException {
         byte[] id = row.bytes(1);
         OldExtras extras = Optional.ofNullable(row.bytesOrNull(9)).map(value -> Cbor.decode(value, OldExtras.class))
                 .orElse(new OldExtras(ObjectAttributes.NONE, List.of(), List.of()));
         ObjectHead head = new ObjectHead(ObjectKey.fromUtf8(row.bytes(2)), row.number(3), row.text(4),
                 extras.attributes(), extras.checksums(), new StoragePolicyName(row.text(5)), extras.partSizes());
-        into.version(new VersionId(hex(row, 1)), head, time(row, 6), time(row, 7),
+        into.addVersion(new VersionId(hex(row, 1)), head, time(row, 6), time(row, 7),
                 Optional.ofNullable(row.numberOrNull(8)).map(Instant::ofEpochMilli),
                 Optional.ofNullable(row.bytesOrNull(10))
-                        .map(remote -> tiered(id, Cbor.decode(remote, RemoteObject.class))));
+                        .map(remote -> readTieredState(id, Cbor.decode(remote, RemoteObject.class))));
     }
 
     /** Each tiered version had a pack of its own, and kept the intent that moved it. */
-    private ContainerImport.Tiered tiered(byte[] version, RemoteObject remote) {
+    private ContainerImport.Tiered readTieredState(byte[] version, RemoteObject remote) {
         OldIntent move = old
                 .all("SELECT body FROM intent WHERE version=? ORDER BY open DESC, planned DESC",
                         row -> Cbor.decode(row.bytes(1), OldIntent.class), version)
@@ -185,9 +185,9 @@ final class ContainerReader {
                 move.state().releaseDue());
     }
 
-    private void attempt(Row row) throws SQLException {
+    private void importAttempt(Row row) throws SQLException {
         OldIntent intent = Cbor.decode(row.bytes(1), OldIntent.class);
-        intent.state().attempt().ifPresent(attempt -> into.garbageAttempt(intent.movement().target(),
+        intent.state().attempt().ifPresent(attempt -> into.addGarbageAttempt(intent.movement().target(),
                 intent.movement().fingerprint(), attempt.bucket(), attempt.remoteKey(), intent.state().uploadId()));
     }
 

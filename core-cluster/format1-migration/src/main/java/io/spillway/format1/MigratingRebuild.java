@@ -11,7 +11,7 @@ import java.util.function.BiConsumer;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.restore.DirectoryRebuild;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.container.ContainerImport;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
@@ -31,21 +31,21 @@ public final class MigratingRebuild implements DirectoryRebuild {
     }
 
     @Override
-    public void takeNamespace(Path copy) throws UnusableCopyException, IOException {
+    public void addNamespaceBackup(Path copy) throws UnusableBackupException, IOException {
         migrate(copy, Format1File.NAMESPACE, (old, file) -> NamespaceReader.importTo(file, old, clock.instant()));
-        rebuild.takeNamespace(copy);
+        rebuild.addNamespaceBackup(copy);
     }
 
     @Override
-    public void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
-            throws UnusableCopyException, IOException {
+    public void addContainerBackup(ContainerRef container, Path copy, RemoteObject backup, Instant made)
+            throws UnusableBackupException, IOException {
         migrate(copy, Format1File.CONTAINER, (old, file) -> ContainerReader.importTo(file, ContainerImport.Use.BACKUP,
                 old, container, site, clock.instant()));
-        rebuild.takeContainer(container, copy, backup, made);
+        rebuild.addContainerBackup(container, copy, backup, made);
     }
 
     private static void migrate(Path copy, Format1File kind, BiConsumer<Database, Path> reader)
-            throws UnusableCopyException, IOException {
+            throws UnusableBackupException, IOException {
         if (!Format1File.matches(copy)) {
             return;
         }
@@ -53,7 +53,7 @@ public final class MigratingRebuild implements DirectoryRebuild {
         try (Database old = kind.open(copy)) {
             reader.accept(old, migrated);
         } catch (DamagedFileException | UncheckedIOException | IllegalArgumentException e) {
-            throw new UnusableCopyException(String.valueOf(e.getMessage()), e);
+            throw new UnusableBackupException(String.valueOf(e.getMessage()), e);
         } catch (VolumeFailedException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -67,7 +67,7 @@ public final class MigratingRebuild implements DirectoryRebuild {
     }
 
     @Override
-    public void fillInline(ContainerRef container, Path copy) throws UnusableCopyException, IOException {
+    public void fillInline(ContainerRef container, Path copy) throws UnusableBackupException, IOException {
         if (!Format1File.matches(copy)) {
             rebuild.fillInline(container, copy);
         }
@@ -79,12 +79,12 @@ public final class MigratingRebuild implements DirectoryRebuild {
     }
 
     @Override
-    public void merge(Path full, Path increment) throws UnusableCopyException, IOException {
+    public void merge(Path full, Path increment) throws UnusableBackupException, IOException {
         rebuild.merge(full, increment);
     }
 
     @Override
-    public Rebuilt assemble(long newestTerm, LostObjects lost) throws IOException {
+    public RebuildResult assemble(long newestTerm, LostObjectListener lost) throws IOException {
         return rebuild.assemble(newestTerm, lost);
     }
 

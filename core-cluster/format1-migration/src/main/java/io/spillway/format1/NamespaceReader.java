@@ -30,16 +30,16 @@ final class NamespaceReader {
         NamespaceImport.create(path, Format1Migration.LEVEL, into -> {
             forEach(old, "SELECT log_time, term FROM namespace",
                     row -> into.continueAfter(Instant.ofEpochMilli(row.number(1)), row.number(2)));
-            forEach(old, "SELECT name FROM account", row -> into.account(new AccountName(row.text(1))));
+            forEach(old, "SELECT name FROM account", row -> into.addAccount(new AccountName(row.text(1))));
             forEach(old, "SELECT account, name, last FROM incarnation", row -> into
-                    .incarnations(new AccountName(row.text(1)), new ContainerName(row.text(2)), row.number(3)));
+                    .setIncarnation(new AccountName(row.text(1)), new ContainerName(row.text(2)), row.number(3)));
             forEach(old, "SELECT ref, account, name, incarnation, created, policy, state FROM meta1",
-                    row -> into.container(container(row)));
+                    row -> into.addContainer(container(row)));
             forEach(old, "SELECT id, account, secret FROM access_key",
-                    row -> into.accessKey(new KeyEntry(row.text(1), new AccountName(row.text(2)), KeyRights.ALL, now,
+                    row -> into.addAccessKey(new KeyEntry(row.text(1), new AccountName(row.text(2)), KeyRights.ALL, now,
                             Optional.empty(), Optional.empty()), new SealedSecret(row.bytes(3))));
-            forEach(old, "SELECT value FROM target", row -> into.target(Cbor.decode(row.bytes(1), SealedTarget.class)));
-            forEach(old, "SELECT name, number, text, registered FROM policy ORDER BY name, number", row -> into.policy(
+            forEach(old, "SELECT value FROM target", row -> into.addTarget(Cbor.decode(row.bytes(1), SealedTarget.class)));
+            forEach(old, "SELECT name, number, text, registered FROM policy ORDER BY name, number", row -> into.addPolicy(
                     new PolicyRecord(row.text(1), row.number(2), row.text(3), Instant.ofEpochMilli(row.number(4))),
                     now));
         });

@@ -11,7 +11,7 @@ interface RowAction {
     void accept(Row row) throws SQLException;
 
     static void forEach(Database file, String sql, RowAction action) {
-        file.each(sql, row -> {
+        file.forEachRow(sql, row -> {
             action.accept(row);
             return true;
         });

@@ -34,7 +34,7 @@ import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.cluster.directory.SealedSecret;
-import io.spillway.keys.RecoveryKey.PublicHalf;
+import io.spillway.keys.RecoveryKey.RecoveryPublicKey;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,11 +45,11 @@ import org.slf4j.LoggerFactory;
 public final class AccountKeys {
     private static final Logger LOG = LoggerFactory.getLogger(AccountKeys.class);
     /** The owner of the key for data that belongs to no account. Its space prevents a clash with account names. */
-    public static final String NAMESPACE = "the namespace";
+    public static final String NAMESPACE_OWNER = "the namespace";
     private static final String RECOVERY = "recovery";
     private static final String RETIRED = "retired";
     /** The owner suffix of server-side encryption keys. Keys without it encrypt data in targets. */
-    private static final String SSE = "/sse";
+    private static final String SSE_OWNER_SUFFIX = "/sse";
 
     private final Path data;
     private final Path folder;
@@ -57,20 +57,20 @@ public final class AccountKeys {
     private final SecureRandom random;
     private final InstantSource clock;
     /** The keys by ID. */
-    private final Map<String, Kept> keys = new ConcurrentHashMap<>();
+    private final Map<String, StoredKey> keys = new ConcurrentHashMap<>();
     private volatile Runnable onShred = () -> {};
     /** The IDs of shredded keys. */
     private final Set<String> destroyed = ConcurrentHashMap.newKeySet();
     /** IDs that the other site has destroyed and this one never had. That site repeats them on demand. */
     private final Set<String> destroyedElsewhere = ConcurrentHashMap.newKeySet();
     private final List<Path> damaged = new CopyOnWriteArrayList<>();
-    private volatile Optional<Recovery> recovery;
+    private volatile Optional<RecoveryKeyState> recovery;
     /** The public keys of earlier recovery keys, one per rotation. */
     private volatile List<String> retired = List.of();
     /** The namespace whose other site the recovery key came from; empty if it was made here. */
     private volatile String adoptedIn = "";
     private volatile SupersededKeys superseded = SupersededKeys.NONE;
-    private final Spread spread;
+    private final KeyReplicator replicator;
     private volatile Optional<Peers.Service<KeyCalls>> root = Optional.empty();
 
     interface KeyCalls {
@@ -80,7 +80,7 @@ public final class AccountKeys {
 
     /** Replicates this node's key files to the other nodes. */
     @FunctionalInterface
-    public interface Spread {
+    public interface KeyReplicator {
         /** @throws IOException if the files did not reach a majority */
         void run() throws IOException;
     }
@@ -90,13 +90,13 @@ public final class AccountKeys {
      *
      * @param recovery the public recovery key that wraps it
      */
-    public record Kept(String owner, EncryptionKey key, PublicHalf recovery, String wrapped) {
+    public record StoredKey(String owner, EncryptionKey key, RecoveryPublicKey recovery, String wrapped) {
         boolean isSse() {
-            return owner.endsWith(SSE);
+            return owner.endsWith(SSE_OWNER_SUFFIX);
         }
 
         public String account() {
-            return isSse() ? owner.substring(0, owner.length() - SSE.length()) : owner;
+            return isSse() ? owner.substring(0, owner.length() - SSE_OWNER_SUFFIX.length()) : owner;
         }
     }
 
@@ -106,10 +106,10 @@ public final class AccountKeys {
      * @param signing the secret that signs key backups
      * @param confirmed when the operator proved possession of the private key
      */
-    public record Recovery(PublicHalf publicHalf, Secret signing, Instant made, Optional<Instant> confirmed) {}
+    public record RecoveryKeyState(RecoveryPublicKey publicHalf, Secret signing, Instant made, Optional<Instant> confirmed) {}
 
-    private AccountKeys(Path data, MasterKey master, Spread spread, SecureRandom random, InstantSource clock) {
-        this.spread = spread;
+    private AccountKeys(Path data, MasterKey master, KeyReplicator replicator, SecureRandom random, InstantSource clock) {
+        this.replicator = replicator;
         this.data = data;
         this.folder = data.resolve(SecretFiles.ACCOUNT_KEYS);
         this.master = master;
@@ -124,10 +124,10 @@ public final class AccountKeys {
         return open(dataDirectory, master, () -> {}, random, clock);
     }
 
-    /** Opens the keys of a cluster node. {@code spread} replicates each new key before anything is encrypted with it. */
-    public static AccountKeys open(Path dataDirectory, MasterKey master, Spread spread, SecureRandom random,
+    /** Opens the keys of a cluster node. {@code replicator} replicates each new key before anything is encrypted with it. */
+    public static AccountKeys open(Path dataDirectory, MasterKey master, KeyReplicator replicator, SecureRandom random,
             InstantSource clock) throws IOException {
-        AccountKeys keys = new AccountKeys(dataDirectory, master, spread, random, clock);
+        AccountKeys keys = new AccountKeys(dataDirectory, master, replicator, random, clock);
         if (Files.exists(keys.folder)) {
             List<Path> files;
             try (Stream<Path> all = Files.list(keys.folder)) {
@@ -148,7 +148,7 @@ public final class AccountKeys {
     }
 
     /** Reloads the key files after another node has changed them. */
-    public synchronized void readAgain() {
+    public synchronized void reload() {
         try {
             AccountKeys now = open(data, master, random, clock);
             boolean shredded = destroyed.addAll(now.destroyed);
@@ -174,7 +174,7 @@ public final class AccountKeys {
     }
 
     /** Returns the corrupt key files, whose keys are unavailable until the files are restored. */
-    public List<Path> damaged() {
+    public List<Path> damagedFiles() {
         return List.copyOf(damaged);
     }
 
@@ -186,21 +186,21 @@ public final class AccountKeys {
         } else if (name.endsWith(SecretFiles.KEY_SUFFIX) && destroyed.contains(id)) {
             Files.delete(file);
         } else if (name.endsWith(SecretFiles.KEY_SUFFIX)) {
-            Properties lines = lines(file);
+            Properties lines = readProperties(file);
             String owner = lines.getProperty("owner", "");
-            PublicHalf wrappedFor = new PublicHalf(lines.getProperty("recovery", ""));
+            RecoveryPublicKey wrappedFor = new RecoveryPublicKey(lines.getProperty("recovery", ""));
             String wrapped = lines.getProperty("wrapped", "");
-            Secret secret = opened(lines.getProperty("sealed", ""), purpose(id, owner, wrappedFor, wrapped));
-            keys.put(id, new Kept(owner, new EncryptionKey(id, HexFormat.of().parseHex(secret.reveal())), wrappedFor,
+            Secret secret = decrypt(lines.getProperty("sealed", ""), associatedData(id, owner, wrappedFor, wrapped));
+            keys.put(id, new StoredKey(owner, new EncryptionKey(id, HexFormat.of().parseHex(secret.reveal())), wrappedFor,
                     wrapped));
         } else if (name.equals(SupersededKeys.FILE)) {
             superseded = SupersededKeys.read(file);
         } else if (name.equals(RECOVERY)) {
-            Properties lines = lines(file);
-            PublicHalf half = new PublicHalf(lines.getProperty("public", ""));
+            Properties lines = readProperties(file);
+            RecoveryPublicKey half = new RecoveryPublicKey(lines.getProperty("public", ""));
             retired = words(lines.getProperty(RETIRED, ""));
             adoptedIn = lines.getProperty("adopted", "");
-            recovery = Optional.of(new Recovery(half, opened(lines.getProperty("signing", ""), RECOVERY + " " + half),
+            recovery = Optional.of(new RecoveryKeyState(half, decrypt(lines.getProperty("signing", ""), RECOVERY + " " + half),
                     Instant.parse(lines.getProperty("made", "")),
                     Optional.ofNullable(lines.getProperty("confirmed")).map(Instant::parse)));
         }
@@ -210,27 +210,27 @@ public final class AccountKeys {
         return Stream.of(line.split(" ", -1)).filter(word -> !word.isEmpty()).toList();
     }
 
-    private static Properties lines(Path file) throws IOException {
+    private static Properties readProperties(Path file) throws IOException {
         Properties lines = new Properties();
         lines.load(new StringReader(Files.readString(file)));
         return lines;
     }
 
-    private Secret opened(String sealed, String purpose) {
+    private Secret decrypt(String sealed, String purpose) {
         return master.open(new SealedSecret(HexFormat.of().parseHex(sealed)), purpose);
     }
 
-    private String sealed(Secret secret, String purpose) {
+    private String encrypt(Secret secret, String purpose) {
         return HexFormat.of().formatHex(master.seal(secret, purpose).bytes());
     }
 
     /** Builds associated data from every field of the file, so that any corruption is detected. */
-    private static String purpose(String id, String owner, PublicHalf wrappedFor, String wrapped) {
+    private static String associatedData(String id, String owner, RecoveryPublicKey wrappedFor, String wrapped) {
         return String.join(" ", "encryption key", id, "of", owner, "for", wrappedFor.hex(), "as", wrapped);
     }
 
     /** Returns the public recovery key and its confirmation; empty until the first encrypted target is added. */
-    public Optional<Recovery> recovery() {
+    public Optional<RecoveryKeyState> recovery() {
         return recovery;
     }
 
@@ -241,35 +241,35 @@ public final class AccountKeys {
 
     /** Whether objects are encrypted and only the master key opens the copies of their keys in targets. */
     public boolean dependsOnMasterKey() {
-        return recovery.isEmpty() && !keys.isEmpty() && keys.values().stream().allMatch(Kept::isSse);
+        return recovery.isEmpty() && !keys.isEmpty() && keys.values().stream().allMatch(StoredKey::isSse);
     }
 
     public boolean hasCopiesInTargets() {
-        return wrapping().isPresent();
+        return wrappingKey().isPresent();
     }
 
     /** The pair that copies in targets are wrapped for; empty if there is nothing to copy, or the recovery file is lost. */
-    public Optional<Recovery> wrapping() {
+    public Optional<RecoveryKeyState> wrappingKey() {
         return dependsOnMasterKey() || keys.isEmpty() && !destroyed.isEmpty()
                 ? Optional.of(recoveryOrDerived())
                 : recovery;
     }
 
     /** The derived pair is never stored or confirmed, so it cannot displace a real recovery key or its copies. */
-    private Recovery recoveryOrDerived() {
+    private RecoveryKeyState recoveryOrDerived() {
         return recovery.orElseGet(() -> {
             RecoveryKey derived = RecoveryKey.derivedFrom(master).getFirst();
-            return new Recovery(derived.publicHalf(), new Secret(HexFormat.of().formatHex(derived.signing())),
+            return new RecoveryKeyState(derived.publicHalf(), new Secret(HexFormat.of().formatHex(derived.signingSecret())),
                     Instant.EPOCH, Optional.empty());
         });
     }
 
     /** The account's keys for server-side encryption. Nodes and sites that begin at the same time each create one. */
-    public synchronized List<Kept> sseKeys(AccountName account) throws IOException {
-        List<Kept> found = new ArrayList<>();
-        for (Kept kept : List.copyOf(keys.values())) {
-            if (kept.isSse() && kept.account().equals(account.value())) {
-                found.add(wrapped(kept));
+    public synchronized List<StoredKey> sseKeys(AccountName account) throws IOException {
+        List<StoredKey> found = new ArrayList<>();
+        for (StoredKey storedKey : List.copyOf(keys.values())) {
+            if (storedKey.isSse() && storedKey.account().equals(account.value())) {
+                found.add(rewrapIfNeeded(storedKey));
             }
         }
         return found;
@@ -277,10 +277,10 @@ public final class AccountKeys {
 
     /** Returns a key for server-side encryption that a majority of the nodes has, creating it if needed. */
     EncryptionKey replicatedSseKey(AccountName account) throws IOException {
-        String owner = account.value() + SSE;
-        Kept key;
+        String owner = account.value() + SSE_OWNER_SUFFIX;
+        StoredKey key;
         synchronized (this) {
-            key = keys.values().stream().filter(kept -> encryptsFor(owner, kept)).findAny().orElse(null);
+            key = keys.values().stream().filter(storedKey -> encryptsFor(owner, storedKey)).findAny().orElse(null);
             if (key == null) {
                 key = wrap(owner, EncryptionKey.create(random), recoveryOrDerived().publicHalf());
                 store(key);
@@ -288,19 +288,19 @@ public final class AccountKeys {
             }
         }
         // Replicate outside the lock, or two nodes that send each other a key would deadlock while reloading.
-        spread.run();
+        replicator.run();
         return key.key();
     }
 
     /** Creates the recovery key if there is none. The returned private key is stored nowhere. */
-    public synchronized Optional<RecoveryKey> begin() throws IOException {
-        return recovery.isPresent() ? Optional.empty() : Optional.of(renew());
+    public synchronized Optional<RecoveryKey> createRecoveryKeyIfAbsent() throws IOException {
+        return recovery.isPresent() ? Optional.empty() : Optional.of(rotateRecoveryKey());
     }
 
     /** Rotates the recovery key. The previous one keeps working until the new one is confirmed. */
-    public synchronized RecoveryKey renew() throws IOException {
+    public synchronized RecoveryKey rotateRecoveryKey() throws IOException {
         RecoveryKey fresh = RecoveryKey.create(random);
-        keep(fresh, Optional.empty());
+        saveRecoveryKey(fresh, Optional.empty());
         return fresh;
     }
 
@@ -308,24 +308,24 @@ public final class AccountKeys {
      * Confirms the recovery key if the given public key matches, which ends reminders and allows the previous key to be
      * retired.
      */
-    public synchronized boolean confirm(PublicHalf given) throws IOException {
-        Optional<Recovery> right = recovery.filter(pair -> pair.publicHalf().equals(given));
+    public synchronized boolean confirmRecoveryKey(RecoveryPublicKey given) throws IOException {
+        Optional<RecoveryKeyState> right = recovery.filter(pair -> pair.publicHalf().equals(given));
         if (right.isPresent()) {
-            keep(new Recovery(given, right.get().signing(), right.get().made(), Optional.of(clock.instant())));
+            saveRecoveryKey(new RecoveryKeyState(given, right.get().signing(), right.get().made(), Optional.of(clock.instant())));
         }
         return right.isPresent();
     }
 
-    private void keep(RecoveryKey key, Optional<Instant> confirmed) throws IOException {
-        keep(new Recovery(key.publicHalf(), new Secret(HexFormat.of().formatHex(key.signing())), clock.instant(),
+    private void saveRecoveryKey(RecoveryKey key, Optional<Instant> confirmed) throws IOException {
+        saveRecoveryKey(new RecoveryKeyState(key.publicHalf(), new Secret(HexFormat.of().formatHex(key.signingSecret())), clock.instant(),
                 confirmed), "");
     }
 
-    private void keep(Recovery pair) throws IOException {
-        keep(pair, adoptedIn);
+    private void saveRecoveryKey(RecoveryKeyState pair) throws IOException {
+        saveRecoveryKey(pair, adoptedIn);
     }
 
-    private void keep(Recovery pair, String adopted) throws IOException {
+    private void saveRecoveryKey(RecoveryKeyState pair, String adopted) throws IOException {
         List<String> replaced = Stream
                 .concat(retired.stream(), recovery.stream().map(former -> former.publicHalf().hex()))
                 .filter(half -> !half.equals(pair.publicHalf().hex())).toList();
@@ -339,10 +339,10 @@ public final class AccountKeys {
                         retired=%s
                         adopted=%s
                         %s""".formatted(pair.publicHalf(),
-                        sealed(pair.signing(), RECOVERY + " " + pair.publicHalf()),
+                        encrypt(pair.signing(), RECOVERY + " " + pair.publicHalf()),
                         pair.made(), String.join(" ", replaced), adopted,
                         pair.confirmed().map(at -> "confirmed=" + at + "\n").orElse("")));
-        spread.run();
+        replicator.run();
         recovery = Optional.of(pair);
         retired = replaced;
         adoptedIn = adopted;
@@ -357,30 +357,30 @@ public final class AccountKeys {
      * Delegates the creation of keys for targets to the root group's leader, because nodes that sent each other new
      * keys would deadlock.
      */
-    public AccountKeys createdAtRoot(Peers peers) {
+    public AccountKeys createKeysAtRootLeader(Peers peers) {
         root = Optional.of(peers.register(KeyCalls.class, owner -> findOrCreate(owner).key().id()));
         return this;
     }
 
     /** Returns the key of an account or the namespace, creating it on first use. */
-    public Kept of(String owner) throws IOException {
-        if (root.isPresent() && keys.values().stream().noneMatch(kept -> encryptsFor(owner, kept))
+    public StoredKey keyFor(String owner) throws IOException {
+        if (root.isPresent() && keys.values().stream().noneMatch(storedKey -> encryptsFor(owner, storedKey))
                 && root.get().atRoot(node -> node.create(owner)).filter(id -> !keys.containsKey(id)).isPresent()) {
             throw new IOException("a new encryption key has not reached this node yet");
         }
         return findOrCreate(owner);
     }
 
-    private synchronized Kept findOrCreate(String owner) throws IOException {
-        Optional<Kept> known = keys.values().stream().filter(kept -> encryptsFor(owner, kept))
-                .min(Comparator.comparing(kept -> kept.key().id()));
+    private synchronized StoredKey findOrCreate(String owner) throws IOException {
+        Optional<StoredKey> known = keys.values().stream().filter(storedKey -> encryptsFor(owner, storedKey))
+                .min(Comparator.comparing(storedKey -> storedKey.key().id()));
         return known.isPresent()
-                ? wrapped(known.get())
-                : keep(owner, EncryptionKey.create(random), publicHalf(owner));
+                ? rewrapIfNeeded(known.get())
+                : storeAndReplicate(owner, EncryptionKey.create(random), publicHalf(owner));
     }
 
-    private boolean encryptsFor(String owner, Kept kept) {
-        return kept.owner().equals(owner) && !isSuperseded(kept.key().id());
+    private boolean encryptsFor(String owner, StoredKey storedKey) {
+        return storedKey.owner().equals(owner) && !isSuperseded(storedKey.key().id());
     }
 
     boolean isSuperseded(String id) {
@@ -390,18 +390,18 @@ public final class AccountKeys {
     /** Switches the accounts of a namespace to new encryption keys; see {@link SupersededKeys}. */
     public synchronized void supersede(NamespaceName namespace) throws IOException {
         List<String> ids = keys.values().stream()
-                .filter(kept -> !kept.owner().equals(NAMESPACE) && namespace.contains(kept.account()))
-                .map(kept -> kept.key().id()).toList();
+                .filter(storedKey -> !storedKey.owner().equals(NAMESPACE_OWNER) && namespace.contains(storedKey.account()))
+                .map(storedKey -> storedKey.key().id()).toList();
         if (!ids.isEmpty()) {
             superseded = superseded.with(ids, folder);
-            spread.run();
+            replicator.run();
         }
     }
 
     /** Destroys those of a namespace's superseded keys that the former primary has destroyed. */
     public synchronized void completeShreds(NamespaceName namespace, Set<String> ids) throws IOException {
         for (String id : ids) {
-            Kept known = keys.get(id);
+            StoredKey known = keys.get(id);
             if (known != null && isSuperseded(id) && namespace.contains(known.account())) {
                 destroy(id);
                 LOG.warn("Destroyed a key of account {}, which was shredded at the former primary", known.account());
@@ -410,10 +410,10 @@ public final class AccountKeys {
     }
 
     /** Returns all keys, wrapped with the current recovery key. */
-    public synchronized List<Kept> all() throws IOException {
-        List<Kept> all = new ArrayList<>();
-        for (Kept kept : List.copyOf(keys.values())) {
-            all.add(wrapped(kept));
+    public synchronized List<StoredKey> listKeys() throws IOException {
+        List<StoredKey> all = new ArrayList<>();
+        for (StoredKey storedKey : List.copyOf(keys.values())) {
+            all.add(rewrapIfNeeded(storedKey));
         }
         return all;
     }
@@ -424,21 +424,21 @@ public final class AccountKeys {
      */
     public synchronized void sealAgain() throws IOException {
         if (recovery.isPresent()) {
-            keep(recovery.get());
+            saveRecoveryKey(recovery.get());
         }
-        for (Kept kept : List.copyOf(keys.values())) {
+        for (StoredKey storedKey : List.copyOf(keys.values())) {
             // Without a recovery key, the former master key would still open the wrapped form in the file.
-            store(dependsOnMasterKey() ? wrapped(kept) : kept);
+            store(dependsOnMasterKey() ? rewrapIfNeeded(storedKey) : storedKey);
         }
     }
 
-    private Kept wrapped(Kept kept) throws IOException {
-        PublicHalf current = publicHalf(kept.owner());
-        return kept.recovery().equals(current) ? kept : keep(kept.owner(), kept.key(), current);
+    private StoredKey rewrapIfNeeded(StoredKey storedKey) throws IOException {
+        RecoveryPublicKey current = publicHalf(storedKey.owner());
+        return storedKey.recovery().equals(current) ? storedKey : storeAndReplicate(storedKey.owner(), storedKey.key(), current);
     }
 
-    private PublicHalf publicHalf(String owner) throws IOException {
-        if (owner.endsWith(SSE)) {
+    private RecoveryPublicKey publicHalf(String owner) throws IOException {
+        if (owner.endsWith(SSE_OWNER_SUFFIX)) {
             return recoveryOrDerived().publicHalf();
         }
         return recovery.orElseThrow(() -> new IOException(
@@ -447,24 +447,24 @@ public final class AccountKeys {
                 .publicHalf();
     }
 
-    private Kept wrap(String owner, EncryptionKey key, PublicHalf current) {
+    private StoredKey wrap(String owner, EncryptionKey key, RecoveryPublicKey current) {
         String secret = HexFormat.of().formatHex(key.secret());
         String wrapped = HexFormat.of().formatHex(
                 current.wrap((owner + "\n" + secret).getBytes(StandardCharsets.US_ASCII), key.id(), random));
-        return new Kept(owner, key, current, wrapped);
+        return new StoredKey(owner, key, current, wrapped);
     }
 
-    private Kept keep(String owner, EncryptionKey key, PublicHalf current) throws IOException {
-        Kept kept = wrap(owner, key, current);
-        store(kept);
-        spread.run();
-        keys.put(key.id(), kept);
-        return kept;
+    private StoredKey storeAndReplicate(String owner, EncryptionKey key, RecoveryPublicKey current) throws IOException {
+        StoredKey storedKey = wrap(owner, key, current);
+        store(storedKey);
+        replicator.run();
+        keys.put(key.id(), storedKey);
+        return storedKey;
     }
 
-    private void store(Kept kept) throws IOException {
-        String id = kept.key().id();
-        String purpose = purpose(id, kept.owner(), kept.recovery(), kept.wrapped());
+    private void store(StoredKey storedKey) throws IOException {
+        String id = storedKey.key().id();
+        String purpose = associatedData(id, storedKey.owner(), storedKey.recovery(), storedKey.wrapped());
         makeFolder();
         PrivateFile.write(folder.resolve(id + SecretFiles.KEY_SUFFIX),
                 """
@@ -474,13 +474,13 @@ public final class AccountKeys {
                         recovery=%s
                         wrapped=%s
                         """
-                        .formatted(kept.owner(),
-                                sealed(new Secret(HexFormat.of().formatHex(kept.key().secret())), purpose),
-                                kept.recovery(), kept.wrapped()));
+                        .formatted(storedKey.owner(),
+                                encrypt(new Secret(HexFormat.of().formatHex(storedKey.key().secret())), purpose),
+                                storedKey.recovery(), storedKey.wrapped()));
     }
 
     /** Whether a key is neither here nor known to be destroyed. */
-    public boolean lacks(String id) {
+    public boolean isUnknown(String id) {
         return !keys.containsKey(id) && !destroyed.contains(id) && !destroyedElsewhere.contains(id);
     }
 
@@ -494,19 +494,19 @@ public final class AccountKeys {
     }
 
     public Optional<EncryptionKey> find(String id) {
-        return Optional.ofNullable(keys.get(id)).map(Kept::key);
+        return Optional.ofNullable(keys.get(id)).map(StoredKey::key);
     }
 
     /**
-     * Destroys an account's key here. Its copies in targets are named by {@link #destroyed}.
+     * Destroys an account's key here. Its copies in targets are named by {@link #destroyedIds}.
      *
      * @return false if it has none
      */
     public synchronized boolean destroy(AccountName account) throws IOException {
         boolean any = false;
-        for (Kept kept : List.copyOf(keys.values())) {
-            if (kept.account().equals(account.value())) {
-                destroy(kept.key().id());
+        for (StoredKey storedKey : List.copyOf(keys.values())) {
+            if (storedKey.account().equals(account.value())) {
+                destroy(storedKey.key().id());
                 any = true;
             }
         }
@@ -527,7 +527,7 @@ public final class AccountKeys {
             onShred.run();
             PrivateFile.write(folder.resolve(id + SecretFiles.KEY_SUFFIX), "");
             Files.delete(folder.resolve(id + SecretFiles.KEY_SUFFIX));
-            spread.run();
+            replicator.run();
         }
     }
 
@@ -537,12 +537,12 @@ public final class AccountKeys {
     }
 
     /** Returns the IDs of all destroyed keys, since a target that was offline may still hold a backup of one. */
-    public Set<String> destroyed() {
+    public Set<String> destroyedIds() {
         return Set.copyOf(destroyed);
     }
 
     /** Exports these accounts' keys and all destroyed key IDs for the other site. The result contains secrets. */
-    public synchronized String share(Set<AccountName> accounts) {
+    public synchronized String exportKeys(Set<AccountName> accounts) {
         Set<String> owners = accounts.stream().map(AccountName::value).collect(Collectors.toSet());
         List<String> lines = new ArrayList<>();
         recovery.ifPresent(
@@ -551,19 +551,19 @@ public final class AccountKeys {
         if (!retired.isEmpty()) {
             lines.add(RETIRED + " " + String.join(" ", retired));
         }
-        return share(lines, owners);
+        return exportKeys(lines, owners);
     }
 
-    /** Exports the keys for server-side encryption as {@link #share(Set)} does those for targets. */
-    public String shareSse(Set<AccountName> accounts) {
-        return share(new ArrayList<>(),
-                accounts.stream().map(account -> account.value() + SSE).collect(Collectors.toSet()));
+    /** Exports the keys for server-side encryption as {@link #exportKeys(Set)} does those for targets. */
+    public String exportSseKeys(Set<AccountName> accounts) {
+        return exportKeys(new ArrayList<>(),
+                accounts.stream().map(account -> account.value() + SSE_OWNER_SUFFIX).collect(Collectors.toSet()));
     }
 
-    private String share(List<String> lines, Set<String> owners) {
-        keys.values().stream().filter(kept -> owners.contains(kept.owner()))
-                .map(kept -> String.join(" ", "key", kept.key().id(), HexFormat.of().formatHex(kept.key().secret()),
-                        kept.owner()))
+    private String exportKeys(List<String> lines, Set<String> owners) {
+        keys.values().stream().filter(storedKey -> owners.contains(storedKey.owner()))
+                .map(storedKey -> String.join(" ", "key", storedKey.key().id(), HexFormat.of().formatHex(storedKey.key().secret()),
+                        storedKey.owner()))
                 .sorted().forEach(lines::add);
         destroyed.stream().sorted().forEach(id -> lines.add("destroyed " + id));
         return String.join("\n", lines);
@@ -576,7 +576,7 @@ public final class AccountKeys {
      * @param namespace the paired namespace; keys of others are ignored
      * @param accounts selects the accounts whose keys the other site may destroy here
      */
-    public synchronized void takeOver(NamespaceName namespace, String shared, Predicate<AccountName> accounts)
+    public synchronized void mergeSiteKeys(NamespaceName namespace, String shared, Predicate<AccountName> accounts)
             throws IOException {
         // The peer of one namespace must not replace a key that protects the others, unless the key was its own.
         boolean renewed = (namespace.isDefault() || namespace.value().equals(adoptedIn))
@@ -587,40 +587,40 @@ public final class AccountKeys {
         for (String line : shared.lines().toList()) {
             String[] words = line.split(" ", -1);
             if (words[0].equals("destroyed")) {
-                Kept known = keys.get(words[1]);
+                StoredKey known = keys.get(words[1]);
                 if (known == null) {
                     destroyedElsewhere.add(words[1]);
-                } else if (!known.owner().equals(NAMESPACE) && accounts.test(new AccountName(known.account()))) {
+                } else if (!known.owner().equals(NAMESPACE_OWNER) && accounts.test(new AccountName(known.account()))) {
                     destroy(words[1]);
                 }
             } else if (words[0].equals(RECOVERY)
                     && (renewed || recovery.map(pair -> pair.publicHalf().hex().equals(words[1])
                             && pair.confirmed().isEmpty() && !words[4].equals("-")).orElse(true))) {
-                keep(new Recovery(new PublicHalf(words[1]), new Secret(words[2]), Instant.parse(words[3]),
+                saveRecoveryKey(new RecoveryKeyState(new RecoveryPublicKey(words[1]), new Secret(words[2]), Instant.parse(words[3]),
                         words[4].equals("-") ? Optional.empty() : Optional.of(Instant.parse(words[4]))),
                         recovery.isEmpty() || renewed ? namespace.value() : adoptedIn);
             } else if (words[0].equals("key") && namespace.contains(words[3]) && !keys.containsKey(words[1])
                     && !destroyed.contains(words[1])) {
-                Kept _ = keep(words[3], new EncryptionKey(words[1], HexFormat.of().parseHex(words[2])),
+                StoredKey _ = storeAndReplicate(words[3], new EncryptionKey(words[1], HexFormat.of().parseHex(words[2])),
                         publicHalf(words[3]));
             }
         }
     }
 
     /** Imports the keys that a recovery key has unwrapped, and marks that recovery key as confirmed. */
-    public synchronized void take(RecoveryKey key, Collection<String> shredded, Map<EncryptionKey, String> owners)
+    public synchronized void importRecoveredKeys(RecoveryKey key, Collection<String> shredded, Map<EncryptionKey, String> owners)
             throws IOException {
-        PublicHalf current = key.publicHalf();
+        RecoveryPublicKey current = key.publicHalf();
         makeFolder();
         if (RecoveryKey.derivedFrom(master).stream().noneMatch(derived -> derived.publicHalf().equals(current))) {
-            keep(key, Optional.of(clock.instant()));
+            saveRecoveryKey(key, Optional.of(clock.instant()));
         }
         for (String id : shredded) {
             PrivateFile.write(folder.resolve(id + SecretFiles.TOMBSTONE_SUFFIX), "");
             destroyed.add(id);
         }
         for (Map.Entry<EncryptionKey, String> each : owners.entrySet()) {
-            keep(each.getValue(), each.getKey(), current);
+            storeAndReplicate(each.getValue(), each.getKey(), current);
         }
     }
 }

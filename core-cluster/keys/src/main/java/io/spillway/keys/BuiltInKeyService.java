@@ -19,7 +19,7 @@ import io.spillway.cluster.datadirectory.SecretFiles;
 
 /** Wraps data keys with a key of the bucket's account. Every key ID names that key. */
 public final class BuiltInKeyService implements KeyService {
-    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(5);
 
     private final Supplier<AccountKeys> keys;
     /** For each account, the ID of a key that this process has seen on a majority of the nodes. */
@@ -32,26 +32,26 @@ public final class BuiltInKeyService implements KeyService {
 
     @Override
     public DataKey generate(AccountName account, String keyId, int bytes) throws ObjectStoreException {
-        Optional<EncryptionKey> known = known(account);
+        Optional<EncryptionKey> known = findReplicatedKey(account);
         EncryptionKey key = known.isPresent() ? known.get() : replicate(account);
         DataKey made = DataKey.generate(new SecretKeySpec(key.secret(), "AES"), bytes);
         return new DataKey(made.key(), key.id() + ":" + made.wrapped());
     }
 
-    private Optional<EncryptionKey> known(AccountName account) {
+    private Optional<EncryptionKey> findReplicatedKey(AccountName account) {
         return Optional.ofNullable(replicated.get(account)).filter(id -> !keys.get().isSuperseded(id))
                 .flatMap(keys.get()::find);
     }
 
     private synchronized EncryptionKey replicate(AccountName account) throws ObjectStoreException {
         try {
-            Optional<EncryptionKey> known = known(account);
+            Optional<EncryptionKey> known = findReplicatedKey(account);
             EncryptionKey key = known.isPresent() ? known.get() : keys.get().replicatedSseKey(account);
             replicated.put(account, key.id());
             return key;
         } catch (IOException e) {
             throw new ObjectStoreException.Unavailable(
-                    "the account's encryption key cannot be stored: " + e.getMessage(), RETRY, e);
+                    "the account's encryption key cannot be stored: " + e.getMessage(), RETRY_AFTER, e);
         }
     }
 
@@ -59,19 +59,19 @@ public final class BuiltInKeyService implements KeyService {
     public SecretKey unwrap(String wrapped) throws ObjectStoreException {
         String[] fields = wrapped.split(":", 2);
         String id = fields[0];
-        EncryptionKey key = keys.get().find(id).orElseThrow(() -> missing(id));
+        EncryptionKey key = keys.get().find(id).orElseThrow(() -> missingKeyError(id));
         return DataKey.unwrap(new SecretKeySpec(key.secret(), "AES"), fields[1])
                 .orElseThrow(() -> new ObjectStoreException.Damaged(
                         "encryption key " + id + " does not open the object's data key"));
     }
 
-    private ObjectStoreException missing(String id) {
-        return keys.get().destroyed().contains(id)
+    private ObjectStoreException missingKeyError(String id) {
+        return keys.get().destroyedIds().contains(id)
                 ? new KeyRefused(KeyRefused.Reason.DENIED,
                         "the object's encryption key was destroyed by spillway account shred")
                 : new ObjectStoreException.Unavailable(
                         "this node lacks encryption key " + id + "; if that lasts, put back the folder "
                                 + SecretFiles.ACCOUNT_KEYS + " of its data directory, or restore with the recovery key",
-                        RETRY);
+                        RETRY_AFTER);
     }
 }

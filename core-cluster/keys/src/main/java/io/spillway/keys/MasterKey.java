@@ -78,7 +78,7 @@ public final class MasterKey {
     }
 
     /** Returns a key that proves read access to the file and needs no Vault. It must not seal anything that is stored. */
-    public static MasterKey ofReaders(Path file, SecureRandom random) throws IOException {
+    public static MasterKey forReadAccessCheck(Path file, SecureRandom random) throws IOException {
         List<Entry> entries = read(file).stream().map(entry -> entry instanceof Wrapped(String text)
                 ? Plain.of(derive(new SecretKeySpec(text.getBytes(StandardCharsets.US_ASCII), "Generic"), "readers"))
                 : entry).toList();
@@ -94,7 +94,7 @@ public final class MasterKey {
     }
 
     private static List<Entry> parse(Path file) throws IOException {
-        if (!mayBe(file)) {
+        if (!isKeyFile(file)) {
             throw new IOException("the master key " + file + " has " + Files.size(file) + " bytes instead of "
                     + MasterKeyFile.KEY_BYTES + ", and is not a wrapped key; restore the file from its backup");
         }
@@ -102,7 +102,7 @@ public final class MasterKey {
     }
 
     /** Returns whether a file has the format of a master key. */
-    public static boolean mayBe(Path file) throws IOException {
+    public static boolean isKeyFile(Path file) throws IOException {
         return Files.size(file) <= MasterKeyFile.MAX_BYTES && !MasterKeyFile.parse(Files.readAllBytes(file)).isEmpty();
     }
 
@@ -132,20 +132,20 @@ public final class MasterKey {
     }
 
     /** Returns whether a rotation is unfinished, so that secrets may still need an earlier key. */
-    public boolean isBeingRenewed() {
+    public boolean isRotating() {
         return keys.size() > 1;
     }
 
-    /** Switches to a new key. The previous one still decrypts until {@link #forgetFormer}. */
-    public synchronized void renew() throws IOException {
-        if (isBeingRenewed()) {
+    /** Switches to a new key. The previous one still decrypts until {@link #dropPreviousKeys}. */
+    public synchronized void rotate() throws IOException {
+        if (isRotating()) {
             throw new IllegalStateException("a master key rotation is already in progress");
         }
-        keep(List.of(source.create(random), entries.getFirst()));
+        saveEntries(List.of(source.create(random), entries.getFirst()));
     }
 
-    /** Adds a key for decryption only, so that other nodes can receive it before {@link #usePrepared}. */
-    public synchronized void prepare() throws IOException {
+    /** Adds a key for decryption only, so that other nodes can receive it before {@link #activatePreparedKey}. */
+    public synchronized void prepareNewKey() throws IOException {
         if (keys.size() == MasterKeyFile.MAX_KEYS) {
             throw new IOException(
                     "master key rotation was started " + MasterKeyFile.MAX_KEYS + " times without completing; restore the file "
@@ -154,18 +154,18 @@ public final class MasterKey {
         }
         List<Entry> more = new ArrayList<>(entries);
         more.add(1, source.create(random));
-        keep(more);
+        saveEntries(more);
         changedElsewhere = false;
     }
 
     /** Seals with the key that was prepared last. */
-    public synchronized void usePrepared() throws IOException {
+    public synchronized void activatePreparedKey() throws IOException {
         List<Entry> other = new ArrayList<>(entries);
         other.addFirst(other.remove(1));
-        keep(other);
+        saveEntries(other);
     }
 
-    private void keep(List<Entry> all) throws IOException {
+    private void saveEntries(List<Entry> all) throws IOException {
         List<SecretKey> usable = source.keys(all);
         write(file, MasterKeyFile.encode(all));
         entries = List.copyOf(all);
@@ -173,7 +173,7 @@ public final class MasterKey {
     }
 
     /** Reloads the file after another node has changed it. */
-    public synchronized void readAgain() throws IOException {
+    public synchronized void reload() throws IOException {
         List<Entry> now = parse(file);
         changedElsewhere |= !now.equals(entries);
         keys = source.keys(now);
@@ -181,17 +181,17 @@ public final class MasterKey {
     }
 
     /** Returns whether the first key file contains the current key of the second. */
-    public static boolean opens(byte[] content, byte[] sealing) {
+    public static boolean containsCurrentKeyOf(byte[] content, byte[] sealing) {
         return MasterKeyFile.parse(sealing).stream().limit(1).anyMatch(MasterKeyFile.parse(content)::contains);
     }
 
     /** Drops the earlier keys, once all secrets are re-encrypted. */
-    public synchronized void forgetFormer() throws IOException {
+    public synchronized void dropPreviousKeys() throws IOException {
         if (changedElsewhere) {
             throw new IOException(
                     "another node is also rotating the master key, and all keys remain valid; rotate it again");
         }
-        keep(List.of(entries.getFirst()));
+        saveEntries(List.of(entries.getFirst()));
     }
 
     /** Derives 32 bytes from the current key and, during a rotation, from each other key. */
@@ -201,7 +201,7 @@ public final class MasterKey {
 
     /** Derives from a copy of the key file, as {@link #derive(String)} does. */
     public static List<byte[]> derive(Path copy, MasterKeySource source, String purpose) throws IOException {
-        return mayBe(copy)
+        return isKeyFile(copy)
                 ? source.keys(parse(copy)).stream().map(key -> derive(key, purpose)).toList()
                 : List.of();
     }

@@ -24,18 +24,18 @@ public final class MasterKeyRotation {
 
     private final MasterKey master;
     private final AccountKeys accounts;
-    private final List<Sealed> sealed;
-    private final Others others;
+    private final List<Resealable> sealed;
+    private final ClusterPeers peers;
 
     /** The other nodes of the appliance. */
-    public interface Others {
-        boolean areThere();
+    public interface ClusterPeers {
+        boolean hasPeers();
 
         /** Returns the Raft term, which changes with each new leader. */
         long term();
 
         /** Synchronises the newest key files to all nodes, and fails if any node lacks them. */
-        void unite() throws IOException;
+        void syncKeyFiles() throws IOException;
 
         /** Waits until secrets that other nodes have already encrypted are committed or have failed. */
         void awaitWrites() throws IOException;
@@ -43,17 +43,17 @@ public final class MasterKeyRotation {
 
     /** A store of secrets that the master key encrypts. */
     @FunctionalInterface
-    public interface Sealed {
+    public interface Resealable {
         /** Re-encrypts every secret with the current key. It is idempotent. */
         void sealAgain() throws IOException;
     }
 
     /** @throws IllegalStateException if a sealed kind of the catalogue has no store, since a rotation would destroy it */
-    public MasterKeyRotation(MasterKey master, List<SecretStore> stores, AccountKeys accounts, Others others) {
+    public MasterKeyRotation(MasterKey master, List<SecretStore> stores, AccountKeys accounts, ClusterPeers peers) {
         this(master, accounts,
-                Stream.<Sealed>concat(stores.stream().map(store -> store::sealAgain), Stream.of(accounts::sealAgain))
+                Stream.<Resealable>concat(stores.stream().map(store -> store::reseal), Stream.of(accounts::sealAgain))
                         .toList(),
-                others);
+                peers);
         List<StateKind> missing = StateKind.where(kind -> kind.isSealed() && kind != StateKind.ENCRYPTION_KEYS
                 && stores.stream().noneMatch(store -> store.sealedKinds().contains(kind)));
         if (!missing.isEmpty()) {
@@ -61,68 +61,68 @@ public final class MasterKeyRotation {
         }
     }
 
-    public MasterKeyRotation(MasterKey master, AccountKeys accounts, List<Sealed> sealed, Others others) {
+    public MasterKeyRotation(MasterKey master, AccountKeys accounts, List<Resealable> sealed, ClusterPeers peers) {
         this.master = master;
         this.accounts = accounts;
         this.sealed = List.copyOf(sealed);
-        this.others = others;
+        this.peers = peers;
     }
 
     /** Rotates the key, or finishes an interrupted rotation. Afterwards the previous key decrypts nothing here. */
     public synchronized void run() throws IOException {
-        if (others.areThere()) {
-            runTogether();
+        if (peers.hasPeers()) {
+            rotateInCluster();
             return;
         }
-        requireWhole();
-        if (!master.isBeingRenewed()) {
-            master.renew();
+        requireIntactKeyFiles();
+        if (!master.isRotating()) {
+            master.rotate();
         }
         sealAgain();
-        master.forgetFormer();
+        master.dropPreviousKeys();
     }
 
-    private void requireWhole() throws IOException {
-        if (!accounts.damaged().isEmpty()) {
-            throw new IOException("restore the damaged key files " + accounts.damaged() + " first: their backups would be unreadable after a rotation");
+    private void requireIntactKeyFiles() throws IOException {
+        if (!accounts.damagedFiles().isEmpty()) {
+            throw new IOException("restore the damaged key files " + accounts.damagedFiles() + " first: their backups would be unreadable after a rotation");
         }
     }
 
     private void sealAgain() throws IOException {
-        for (Sealed each : sealed) {
+        for (Resealable each : sealed) {
             each.sealAgain();
         }
     }
 
-    private void runTogether() throws IOException {
-        long term = others.term();
-        others.unite();
-        requireWhole();
-        master.prepare();
-        others.unite();
+    private void rotateInCluster() throws IOException {
+        long term = peers.term();
+        peers.syncKeyFiles();
+        requireIntactKeyFiles();
+        master.prepareNewKey();
+        peers.syncKeyFiles();
         // Every node now has the new key, so it is safe to encrypt with it.
-        master.usePrepared();
-        others.unite();
-        others.awaitWrites();
+        master.activatePreparedKey();
+        peers.syncKeyFiles();
+        peers.awaitWrites();
         try {
             sealAgain();
         } catch (IOException e) {
             throw new IOException(e.getMessage() + "; the former master key is still in use; rotate it again", e);
         }
-        others.unite();
-        if (others.term() != term) {
+        peers.syncKeyFiles();
+        if (peers.term() != term) {
             throw new IOException(
                     "the leader has changed, and the former master key still decrypts everything; rotate it again");
         }
-        master.forgetFormer();
-        others.unite();
+        master.dropPreviousKeys();
+        peers.syncKeyFiles();
     }
 
     /** Resumes an interrupted rotation at startup. A failure is only logged, since the node works with both keys. */
     public void resume() {
-        if (master.isBeingRenewed() && others.areThere()) {
+        if (master.isRotating() && peers.hasPeers()) {
             LOG.warn("a master key rotation was interrupted, so the previous key is still valid; to finish it: spillway key master rotate");
-        } else if (master.isBeingRenewed()) {
+        } else if (master.isRotating()) {
             try {
                 run();
                 LOG.info("completed an interrupted master key rotation");

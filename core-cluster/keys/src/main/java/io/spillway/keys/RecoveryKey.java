@@ -31,12 +31,12 @@ import io.spillway.cluster.api.digest.Digests;
  * using ephemeral X25519, HKDF-SHA256 and AES-256-GCM.
  */
 public final class RecoveryKey {
-    private static final int BYTES = 32;
+    private static final int KEY_BYTES = 32;
     /** The length of the appended checksum, which distinguishes a typing error from a wrong key. */
     private static final int CHECK_BYTES = 3;
-    private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
-    private static final int GROUP = 4;
-    private static final String OF_MASTER_KEY = "spillway recovery of master key 1";
+    private static final String BASE32_ALPHABET = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
+    private static final int GROUP_LENGTH = 4;
+    private static final String MASTER_DERIVATION_LABEL = "spillway recovery of master key 1";
     private static final BigInteger BASE_POINT = BigInteger.valueOf(9);
 
     private final byte[] secret;
@@ -47,16 +47,16 @@ public final class RecoveryKey {
 
     /** Derives the substitute keys used until the operator has a recovery key, with the current one first. */
     public static List<RecoveryKey> derivedFrom(MasterKey master) {
-        return master.derive(OF_MASTER_KEY).stream().map(RecoveryKey::new).toList();
+        return master.derive(MASTER_DERIVATION_LABEL).stream().map(RecoveryKey::new).toList();
     }
 
     /** Derives the fallback recovery keys from a copy of master.key. */
     public static List<RecoveryKey> derivedFrom(Path masterKey, MasterKeySource source) throws IOException {
-        return MasterKey.derive(masterKey, source, OF_MASTER_KEY).stream().map(RecoveryKey::new).toList();
+        return MasterKey.derive(masterKey, source, MASTER_DERIVATION_LABEL).stream().map(RecoveryKey::new).toList();
     }
 
     public static RecoveryKey create(SecureRandom random) {
-        byte[] secret = new byte[BYTES];
+        byte[] secret = new byte[KEY_BYTES];
         random.nextBytes(secret);
         return new RecoveryKey(secret);
     }
@@ -70,20 +70,20 @@ public final class RecoveryKey {
         String letters = written.replaceAll("[\\s-]", "").toUpperCase(Locale.ROOT);
         BigInteger number = BigInteger.ZERO;
         for (int at = 0; at < letters.length(); at++) {
-            int value = LETTERS.indexOf(letters.charAt(at));
+            int value = BASE32_ALPHABET.indexOf(letters.charAt(at));
             if (value < 0) {
                 throw new IllegalArgumentException(
                         "a recovery key has the letters A to Z and the digits 2 to 7 only; look for a 0, 1, 8 or 9");
             }
             number = number.shiftLeft(5).add(BigInteger.valueOf(value));
         }
-        if (letters.length() != (BYTES + CHECK_BYTES) * 8 / 5) {
+        if (letters.length() != (KEY_BYTES + CHECK_BYTES) * 8 / 5) {
             throw new IllegalArgumentException("a recovery key has 14 groups of 4 letters; this has "
                     + letters.length() + " letters");
         }
-        byte[] all = fixed(number, BYTES + CHECK_BYTES);
-        byte[] secret = Arrays.copyOf(all, BYTES);
-        if (!Arrays.equals(all, BYTES, all.length, check(secret), 0, CHECK_BYTES)) {
+        byte[] all = toFixedLength(number, KEY_BYTES + CHECK_BYTES);
+        byte[] secret = Arrays.copyOf(all, KEY_BYTES);
+        if (!Arrays.equals(all, KEY_BYTES, all.length, checksum(secret), 0, CHECK_BYTES)) {
             throw new IllegalArgumentException("a letter of the recovery key is wrong or in the wrong place");
         }
         return new RecoveryKey(secret);
@@ -92,11 +92,11 @@ public final class RecoveryKey {
     /** Returns the key in base32, in groups of four characters. */
     public String text() {
         BigInteger number = new BigInteger(1,
-                ByteBuffer.allocate(BYTES + CHECK_BYTES).put(secret).put(check(secret)).array());
+                ByteBuffer.allocate(KEY_BYTES + CHECK_BYTES).put(secret).put(checksum(secret)).array());
         StringBuilder text = new StringBuilder();
-        for (int left = (BYTES + CHECK_BYTES) * 8 / 5 - 1; left >= 0; left--) {
-            text.append(LETTERS.charAt(number.shiftRight(5 * left).intValue() & 31));
-            if (left > 0 && left % GROUP == 0) {
+        for (int left = (KEY_BYTES + CHECK_BYTES) * 8 / 5 - 1; left >= 0; left--) {
+            text.append(BASE32_ALPHABET.charAt(number.shiftRight(5 * left).intValue() & 31));
+            if (left > 0 && left % GROUP_LENGTH == 0) {
                 text.append('-');
             }
         }
@@ -109,15 +109,15 @@ public final class RecoveryKey {
         return "recovery key of " + publicHalf();
     }
 
-    public PublicHalf publicHalf() {
-        return new PublicHalf(HexFormat.of().formatHex(agree(BASE_POINT)));
+    public RecoveryPublicKey publicHalf() {
+        return new RecoveryPublicKey(HexFormat.of().formatHex(sharedSecret(BASE_POINT)));
     }
 
     /** Derives the secret that signs key backups. It cannot be derived from the public key. */
-    public byte[] signing() {
+    public byte[] signingSecret() {
         try {
             return KDF.getInstance("HKDF-SHA256").deriveData(HKDFParameterSpec.ofExtract().addIKM(secret)
-                    .thenExpand("spillway recovery signing 1".getBytes(StandardCharsets.US_ASCII), BYTES));
+                    .thenExpand("spillway recovery signing 1".getBytes(StandardCharsets.US_ASCII), KEY_BYTES));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every JDK 25 has HKDF-SHA256", e);
         }
@@ -128,29 +128,29 @@ public final class RecoveryKey {
      *
      * @throws IllegalArgumentException if it was wrapped with another key or for another purpose
      */
-    public byte[] open(byte[] wrapped, String purpose) {
-        byte[] once = Arrays.copyOf(wrapped, BYTES);
+    public byte[] unwrap(byte[] wrapped, String purpose) {
+        byte[] ephemeral = Arrays.copyOf(wrapped, KEY_BYTES);
         try {
-            return crypt(Cipher.DECRYPT_MODE, keyOf(agree(number(once)), once, publicHalf()), purpose,
-                    Arrays.copyOfRange(wrapped, BYTES, wrapped.length));
+            return crypt(Cipher.DECRYPT_MODE, deriveWrappingKey(sharedSecret(fromLittleEndian(ephemeral)), ephemeral, publicHalf()), purpose,
+                    Arrays.copyOfRange(wrapped, KEY_BYTES, wrapped.length));
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException("it was wrapped for another recovery key", e);
         }
     }
 
     /** The public recovery key, which the appliance stores. It can wrap but not unwrap. */
-    public record PublicHalf(String hex) {
+    public record RecoveryPublicKey(String hex) {
         /** Returns a short prefix that identifies the recovery key. */
-        public String mark() {
+        public String fingerprint() {
             return hex.substring(0, 16);
         }
 
         public byte[] wrap(byte[] clear, String purpose, SecureRandom random) {
-            RecoveryKey once = create(random);
-            byte[] own = HexFormat.of().parseHex(once.publicHalf().hex());
+            RecoveryKey ephemeral = create(random);
+            byte[] own = HexFormat.of().parseHex(ephemeral.publicHalf().hex());
             try {
                 byte[] sealed = crypt(Cipher.ENCRYPT_MODE,
-                        keyOf(once.agree(number(HexFormat.of().parseHex(hex))), own, this), purpose, clear);
+                        deriveWrappingKey(ephemeral.sharedSecret(fromLittleEndian(HexFormat.of().parseHex(hex))), own, this), purpose, clear);
                 return ByteBuffer.allocate(own.length + sealed.length).put(own).put(sealed).array();
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("a key cannot be wrapped", e);
@@ -164,7 +164,7 @@ public final class RecoveryKey {
     }
 
     /** Computes the X25519 shared secret with a public key. */
-    private byte[] agree(BigInteger other) {
+    private byte[] sharedSecret(BigInteger other) {
         try {
             KeyFactory keys = KeyFactory.getInstance("X25519");
             PrivateKey own = keys.generatePrivate(new XECPrivateKeySpec(NamedParameterSpec.X25519, secret));
@@ -179,10 +179,10 @@ public final class RecoveryKey {
     }
 
     /** Derives a single-use key, which makes a constant nonce safe. */
-    private static SecretKey keyOf(byte[] shared, byte[] once, PublicHalf recovery) throws GeneralSecurityException {
+    private static SecretKey deriveWrappingKey(byte[] shared, byte[] ephemeral, RecoveryPublicKey recovery) throws GeneralSecurityException {
         byte[] purpose = ("spillway recovery 1 " + recovery).getBytes(StandardCharsets.US_ASCII);
         return KDF.getInstance("HKDF-SHA256").deriveKey("AES",
-                HKDFParameterSpec.ofExtract().addIKM(shared).addSalt(once).thenExpand(purpose, BYTES));
+                HKDFParameterSpec.ofExtract().addIKM(shared).addSalt(ephemeral).thenExpand(purpose, KEY_BYTES));
     }
 
     private static byte[] crypt(int mode, SecretKey key, String purpose, byte[] bytes)
@@ -194,7 +194,7 @@ public final class RecoveryKey {
     }
 
     /** Decodes a little-endian number, as in RFC 7748. */
-    private static BigInteger number(byte[] littleEnd) {
+    private static BigInteger fromLittleEndian(byte[] littleEnd) {
         byte[] turned = new byte[littleEnd.length];
         for (int i = 0; i < turned.length; i++) {
             turned[i] = littleEnd[littleEnd.length - 1 - i];
@@ -202,7 +202,7 @@ public final class RecoveryKey {
         return new BigInteger(1, turned);
     }
 
-    private static byte[] fixed(BigInteger number, int length) {
+    private static byte[] toFixedLength(BigInteger number, int length) {
         byte[] bytes = number.toByteArray();
         byte[] fixed = new byte[length];
         int from = Math.max(0, bytes.length - length);
@@ -210,7 +210,7 @@ public final class RecoveryKey {
         return fixed;
     }
 
-    private static byte[] check(byte[] secret) {
+    private static byte[] checksum(byte[] secret) {
         return Arrays.copyOf(Digests.sha256().digest(secret), CHECK_BYTES);
     }
 }

@@ -21,8 +21,8 @@ class MasterKeyFileTest {
             byte[] content = MasterKeyFile.encode(both);
             assertThat(MasterKeyFile.parse(content)).isEqualTo(both);
             assertThat(content.length % 32).isNotZero();
-            assertThat(MasterKey.opens(content, new byte[32])).isTrue();
-            assertThat(MasterKey.opens(new byte[32], content)).isFalse();
+            assertThat(MasterKey.containsCurrentKeyOf(content, new byte[32])).isTrue();
+            assertThat(MasterKey.containsCurrentKeyOf(new byte[32], content)).isFalse();
         }
     }
 

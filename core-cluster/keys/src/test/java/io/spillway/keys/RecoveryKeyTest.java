@@ -23,7 +23,7 @@ class RecoveryKeyTest {
 
             assertThat(key.text()).matches("([A-Z2-7]{4}-){13}[A-Z2-7]{4}");
             assertThat(written.publicHalf()).isEqualTo(key.publicHalf());
-            assertThat(written.open(key.publicHalf().wrap(SECRET, "purpose", random), "purpose")).isEqualTo(SECRET);
+            assertThat(written.unwrap(key.publicHalf().wrap(SECRET, "purpose", random), "purpose")).isEqualTo(SECRET);
         }
     }
 
@@ -47,8 +47,8 @@ class RecoveryKeyTest {
         RecoveryKey key = RecoveryKey.create(random);
         byte[] wrapped = key.publicHalf().wrap(SECRET, "one", random);
 
-        assertThatIllegalArgumentException().isThrownBy(() -> key.open(wrapped, "two"));
-        assertThatIllegalArgumentException().isThrownBy(() -> RecoveryKey.create(random).open(wrapped, "one"));
+        assertThatIllegalArgumentException().isThrownBy(() -> key.unwrap(wrapped, "two"));
+        assertThatIllegalArgumentException().isThrownBy(() -> RecoveryKey.create(random).unwrap(wrapped, "one"));
         assertThat(key.toString()).doesNotContain(key.text());
     }
 

@@ -16,17 +16,17 @@ public interface AdminRequestHandler {
      * An admin request forwarded to the leader.
      *
      * @param route the path and query string
-     * @param person the client's address
+     * @param clientAddress the client's address
      * @param headers the relevant headers, by lower-case name
      */
     @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
-    record Request(String method, String route, String person, Map<String, String> headers, byte[] body) {
+    record Request(String method, String route, String clientAddress, Map<String, String> headers, byte[] body) {
         byte[] encode() throws IOException {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             DataOutputStream out = new DataOutputStream(bytes);
             out.writeUTF(method);
             out.writeUTF(route);
-            out.writeUTF(person);
+            out.writeUTF(clientAddress);
             write(out, headers, body);
             return bytes.toByteArray();
         }

@@ -47,16 +47,16 @@ public final class ClusterJoin {
      * @param address the new node's cluster address
      * @param volumes its existing volumes; it reuses the first one's node ID, unless that node was removed
      */
-    public static ClusterJoin ask(String token, NodeAddress address, List<VolumeIdentity> volumes, Clock clock)
+    public static ClusterJoin requestAdmission(String token, NodeAddress address, List<VolumeIdentity> volumes, Clock clock)
             throws IOException {
         Invitation invitation = Invitation.parse(token);
         try {
-            return ask(invitation, address, volumes.stream().findFirst().map(VolumeIdentity::node), volumes, clock);
+            return requestAdmission(invitation, address, volumes.stream().findFirst().map(VolumeIdentity::node), volumes, clock);
         } catch (RefusedCall e) {
             if (e.status() != RefusedCall.GONE) {
                 throw e;
             }
-            return ask(invitation, address, Optional.empty(), volumes, clock);
+            return requestAdmission(invitation, address, Optional.empty(), volumes, clock);
         }
     }
 
@@ -65,24 +65,24 @@ public final class ClusterJoin {
         try {
             return DataDirectory.isComplete(data) && MemberFile.read(data).isPresent()
                     && Arrays.equals(Invitation.parse(token).authority(),
-                            NodeCertificates.open(MemberFile.certificates(data)).fingerprint());
+                            NodeCertificates.open(MemberFile.certificateFile(data)).fingerprint());
         } catch (IllegalArgumentException _) {
             return false;
         }
     }
 
-    private static ClusterJoin ask(Invitation invitation, NodeAddress address, Optional<NodeId> former,
+    private static ClusterJoin requestAdmission(Invitation invitation, NodeAddress address, Optional<NodeId> former,
             List<VolumeIdentity> volumes, Clock clock) throws IOException {
         NodeId node = former.orElseGet(() -> new NodeId(UUID.randomUUID()));
         var request = new JoinRequest(invitation.secret(), node, address, FormatLevel.NEWEST.number(),
                 !volumes.isEmpty(), volumes);
-        try (NodeClient client = NodeClient.unknown(invitation.node(), invitation.authority())) {
+        try (NodeClient client = NodeClient.forJoining(invitation.node(), invitation.authority())) {
             DataInputStream granted = new DataInputStream(
                     new ByteArrayInputStream(
-                            client.call("POST", ClusterMembership.JOIN, request.encode(), TIMEOUT)));
+                            client.call("POST", ClusterMembership.JOIN_PATH, request.encode(), TIMEOUT)));
             ClusterId cluster = new ClusterId(UUID.fromString(granted.readUTF()));
             return new ClusterJoin(new NodeIdentity(FormatLevel.BASE.number(), cluster, node,
-                    clock.instant().truncatedTo(ChronoUnit.SECONDS)), former.map(GroupMember::anew).orElse(""), address,
+                    clock.instant().truncatedTo(ChronoUnit.SECONDS)), former.map(GroupMember::newMemberName).orElse(""), address,
                     granted);
         }
     }
@@ -96,10 +96,10 @@ public final class ClusterJoin {
      * Saves the certificates, shared secrets and member file in the still incomplete data directory. The next start
      * continues the join.
      */
-    public void keep(Path data) throws IOException {
-        MemberFile membership = new MemberFile(name, address, MemberFile.addresses(granted.readUTF()),
+    public void saveTo(Path data) throws IOException {
+        MemberFile membership = new MemberFile(name, address, MemberFile.parseAddresses(granted.readUTF()),
                 granted.readUTF());
-        NodeCertificates _ = NodeCertificates.accept(MemberFile.certificates(data),
+        NodeCertificates _ = NodeCertificates.install(MemberFile.certificateFile(data),
                 granted.readNBytes(granted.readInt()));
         boolean _ = new SecretReplication(data, MasterKeySource.LOCAL).merge(granted.readNBytes(granted.readInt()));
         membership.write(data);

@@ -46,13 +46,13 @@ import org.slf4j.LoggerFactory;
  * node.
  */
 public final class ClusterMembership implements AutoCloseable {
-    static final String JOIN = "/join";
+    static final String JOIN_PATH = "/join";
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMembership.class);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(2);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
     /** The certificate's expiry is checked once an hour. */
-    private static final long ROUNDS_A_RENEWAL = 1800;
+    private static final long HEARTBEATS_PER_RENEWAL_CHECK = 1800;
     /** This fits the largest request from another site, plus its forwarding header. */
-    private static final int LARGEST_REQUEST = (16 << 20) + 1024;
+    private static final int MAX_REQUEST_BYTES = (16 << 20) + 1024;
 
     private final Path data;
     private final NodeIdentity identity;
@@ -64,7 +64,7 @@ public final class ClusterMembership implements AutoCloseable {
     private final Invitations invitations;
     private final SharedSecrets secrets;
     private final LeaderForwarding forwarding = new LeaderForwarding(this);
-    private final Decommissioner departures = new Decommissioner();
+    private final Decommissioner decommissioner = new Decommissioner();
     private final AtomicReference<NodeCall.Service> service = new AtomicReference<>(_ -> {
         throw new RefusedCall(RefusedCall.BUSY, "this node is starting");
     });
@@ -78,7 +78,7 @@ public final class ClusterMembership implements AutoCloseable {
     };
     private final List<Runnable> heartbeats = new CopyOnWriteArrayList<>();
     private final Upgrade upgrade;
-    private final PeriodicTask watch;
+    private final PeriodicTask heartbeatTask;
     private long round;
 
     /** @param configured where others reach this node, if the configuration says so */
@@ -96,7 +96,7 @@ public final class ClusterMembership implements AutoCloseable {
         this.invitations = new Invitations(clock);
         this.membership = MemberFile.read(data);
         if (membership.isPresent()) {
-            certificates = NodeCertificates.open(MemberFile.certificates(data));
+            certificates = NodeCertificates.open(MemberFile.certificateFile(data));
             NodeAddress known = membership.get().address();
             configured.filter(other -> !other.equals(known)).ifPresent(other -> LOG.warn(
                     "cluster.address is {}, but the other nodes know this one as {}, so it listens there. To"
@@ -104,13 +104,13 @@ public final class ClusterMembership implements AutoCloseable {
                     other, known));
             listen(known);
         }
-        this.watch = PeriodicTask.of("membership", LOOK_EVERY, this::watch);
+        this.heartbeatTask = PeriodicTask.of("membership", HEARTBEAT_INTERVAL, this::runHeartbeat);
     }
 
     private void listen(NodeAddress address) throws IOException {
         server = new NodeServer(address, certificates(), call -> {
-            if (call.path().equals(QuorumRecovery.RETIRED)) {
-                call.answer(200, QuorumRecovery.tokens(data).getBytes(StandardCharsets.US_ASCII));
+            if (call.path().equals(QuorumRecovery.RETIRED_PATH)) {
+                call.respond(200, QuorumRecovery.tokens(data).getBytes(StandardCharsets.US_ASCII));
             } else {
                 service.get().serve(call);
             }
@@ -166,28 +166,28 @@ public final class ClusterMembership implements AutoCloseable {
     }
 
     /** Starts serving peers, and joins or waits for them. Afterwards every acknowledged write is readable here. */
-    public void enter(ClusterNode opened) throws IOException {
+    public void joinAndServe(ClusterNode opened) throws IOException {
         cluster = opened;
         if (membership.isPresent()) {
             Revocations.update(opened.member(), certificates());
             serve(opened);
             MemberFile known = membership.get();
             if (known.joining().isEmpty()) {
-                opened.member().awaitOthers();
+                opened.member().awaitQuorum();
             } else {
                 opened.member().join(member().orElseThrow(), known.joining(), known.replaced());
                 membership = Optional.of(known.joined());
                 known.joined().write(data);
-                tell(opened.member().members().size());
+                logJoined(opened.member().members().size());
             }
             // Keys may have been created while this node was offline.
-            routes.others().forEach(secrets::mergeFrom);
+            routes.peerClients().forEach(secrets::mergeFrom);
         }
         upgrade.recordLevel();
-        watch.start();
+        heartbeatTask.start();
     }
 
-    private static void tell(int nodes) {
+    private static void logJoined(int nodes) {
         LOG.info(nodes == 2
                 ? "this node has joined: there are 2 nodes, and reads and writes stop while either is down; add a third node"
                 : "this node has joined: there are {} nodes", nodes);
@@ -196,7 +196,7 @@ public final class ClusterMembership implements AutoCloseable {
     private void serve(ClusterNode opened) {
         NodeCall.Service ofNode = opened.service();
         service.set(call -> {
-            if (call.caller().isEmpty() && !call.path().equals(JOIN) && !call.path().equals(PeerProtocol.PATH)) {
+            if (call.caller().isEmpty() && !call.path().equals(JOIN_PATH) && !call.path().equals(PeerProtocol.PATH)) {
                 throw new RefusedCall(RefusedCall.FORBIDDEN, "only nodes of this cluster may call this port");
             }
             // A removed node may still ask whether it is a member.
@@ -206,22 +206,22 @@ public final class ClusterMembership implements AutoCloseable {
             }
             call.caller().ifPresent(invitations::confirm);
             switch (call.path()) {
-                case JOIN -> takeIn(call);
+                case JOIN_PATH -> admitNode(call);
                 case PeerProtocol.PATH -> admission.serve(call);
-                case SharedSecrets.FILES -> call.answer(200, secrets.read());
-                case Upgrade.SUPPORTED -> call.answer(200, Upgrade.supportedHere());
-                case SharedSecrets.CHANGED -> secrets.merge(body(call));
-                case LeaderForwarding.SITE -> call.answer(200, forwarding.answerSite(body(call)));
-                case LeaderForwarding.ADMIN -> call.answer(200, forwarding.answerAdmin(body(call)));
+                case SharedSecrets.FILES_PATH -> call.respond(200, secrets.read());
+                case Upgrade.SUPPORTED_LEVEL_PATH -> call.respond(200, Upgrade.supportedHere());
+                case SharedSecrets.CHANGED_PATH -> secrets.merge(readBody(call));
+                case LeaderForwarding.SITE_PATH -> call.respond(200, forwarding.handleSiteCall(readBody(call)));
+                case LeaderForwarding.ADMIN_PATH -> call.respond(200, forwarding.handleAdminRequest(readBody(call)));
                 default -> routes.serve(call, ofNode);
             }
         });
     }
 
-    static byte[] body(NodeCall call) throws IOException {
-        byte[] body = call.body().readNBytes(LARGEST_REQUEST + 1);
-        if (body.length > LARGEST_REQUEST) {
-            throw new RefusedCall(RefusedCall.BAD, "a request between nodes may have " + LARGEST_REQUEST + " bytes at most");
+    static byte[] readBody(NodeCall call) throws IOException {
+        byte[] body = call.body().readNBytes(MAX_REQUEST_BYTES + 1);
+        if (body.length > MAX_REQUEST_BYTES) {
+            throw new RefusedCall(RefusedCall.BAD_REQUEST, "a request between nodes may have " + MAX_REQUEST_BYTES + " bytes at most");
         }
         return body;
     }
@@ -235,14 +235,14 @@ public final class ClusterMembership implements AutoCloseable {
      */
     public synchronized String invite(Optional<NodeAddress> address, Optional<NodeId> replaced) throws IOException {
         if (membership.isEmpty()) {
-            found(address.or(() -> configured).orElseGet(NodeAddress::ofThisMachine));
+            bootstrapCluster(address.or(() -> configured).orElseGet(NodeAddress::ofThisMachine));
         }
         requireQuorum();
         String name = "";
         if (replaced.isPresent()) {
             name = memberOf(replaced.get()).name();
         }
-        Invitation invitation = Invitation.fresh(membership.orElseThrow().address(), certificates().fingerprint(),
+        Invitation invitation = Invitation.generate(membership.orElseThrow().address(), certificates().fingerprint(),
                 random);
         invitations.add(invitation, name);
         return invitation.toString();
@@ -251,7 +251,7 @@ public final class ClusterMembership implements AutoCloseable {
     /** Founds a cluster if this node is alone, and from now on invites the nodes that know the secret. */
     public synchronized void admitPeers(NodeAddress self, ClusterSecret secret) throws IOException {
         if (membership.isEmpty()) {
-            found(self);
+            bootstrapCluster(self);
         }
         admission = new PeerAdmission(this, invitations, secret, clock);
     }
@@ -273,36 +273,36 @@ public final class ClusterMembership implements AutoCloseable {
                         "there is no node " + node + "; \"spillway cluster status\" lists them"));
     }
 
-    private void found(NodeAddress address) throws IOException {
-        try (ServerSocket _ = new ServerSocket(address.log().port())) {
+    private void bootstrapCluster(NodeAddress address) throws IOException {
+        try (ServerSocket _ = new ServerSocket(address.raftAddress().port())) {
             // The port that the Raft log needs is free.
         } catch (IOException e) {
-            throw new IllegalArgumentException("port " + address.log().port() + " of this machine cannot be used ("
+            throw new IllegalArgumentException("port " + address.raftAddress().port() + " of this machine cannot be used ("
                     + e.getMessage() + "); name another address with --address HOST:PORT, whose next port is free too");
         }
         if (storageOnly) {
             throw new IllegalArgumentException(
                     "the first node of a cluster must hold metadata; restart it with cluster.role=auto");
         }
-        certificates = NodeCertificates.found(MemberFile.certificates(data), identity.cluster(), identity.node(),
+        certificates = NodeCertificates.createForNewCluster(MemberFile.certificateFile(data), identity.cluster(), identity.node(),
                 address.host());
         listen(address);
         new MemberFile("", address, List.of(), "").write(data);
         membership = Optional.of(new MemberFile("", address, List.of(), ""));
         serve(cluster());
-        cluster().found(member(address));
-        LOG.info("listening for cluster traffic at {} and {}", address, address.log());
+        cluster().bootstrapCluster(member(address));
+        LOG.info("listening for cluster traffic at {} and {}", address, address.raftAddress());
     }
 
     /** Admits an invited node, and sends it the members, its certificate and the shared secrets. */
-    private void takeIn(NodeCall call) throws IOException {
+    private void admitNode(NodeCall call) throws IOException {
         JoinRequest request = JoinRequest.read(call.body());
         int level = cluster().member().levels().current().number();
         if (request.newest() < level) {
             throw new RefusedCall(RefusedCall.CONFLICT, "its release of Spillway reads up to format " + request.newest()
                     + ", and the cluster has format level " + level + "; install the cluster's release on it");
         }
-        String replaced = invitations.replaced(request.secret(), request.address());
+        String replaced = invitations.replacedMember(request.secret(), request.address());
         Revocations.update(cluster().member(), certificates());
         if (certificates().isRevoked(request.node())) {
             throw new RefusedCall(RefusedCall.GONE,
@@ -313,13 +313,13 @@ public final class ClusterMembership implements AutoCloseable {
         ByteArrayOutputStream answer = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(answer);
         out.writeUTF(identity.cluster().toString());
-        out.writeUTF(MemberFile.text(cluster().member().members().stream().map(GroupMember::addressOf).toList()));
+        out.writeUTF(MemberFile.formatAddresses(cluster().member().members().stream().map(GroupMember::addressOf).toList()));
         out.writeUTF(replaced);
-        for (byte[] part : List.of(certificates().forNode(request.node(), request.address().host()), secrets.read())) {
+        for (byte[] part : List.of(certificates().issueFor(request.node(), request.address().host()), secrets.read())) {
             out.writeInt(part.length);
             out.write(part);
         }
-        call.answer(200, answer.toByteArray());
+        call.respond(200, answer.toByteArray());
     }
 
     public record NodeState(NodeId node, NodeAddress address, boolean leads, boolean answers, long behind,
@@ -346,7 +346,7 @@ public final class ClusterMembership implements AutoCloseable {
             NodeId node = GroupMember.nodeOf(member.name());
             List<ChunkVolume> volumes = own.conscience().volumes().stream()
                     .filter(volume -> volume.node().equals(node)).toList();
-            boolean answers = own.conscience().reaches(node);
+            boolean answers = own.conscience().isReachable(node);
             states.add(new NodeState(node, GroupMember.addressOf(member),
                     leader.filter(member.name()::equals).isPresent(), answers, newest - member.commit(),
                     volumes.size()));
@@ -399,14 +399,14 @@ public final class ClusterMembership implements AutoCloseable {
         return clients.computeIfAbsent(address, there -> new NodeClient(there, certificates()));
     }
 
-    private void watch() {
+    private void runHeartbeat() {
         Optional<MemberFile> known = membership;
         if (known.isPresent()) {
             recordLevel();
-            secrets.look();
+            secrets.pollPeers();
             Revocations.update(cluster().member(), certificates());
-            departures.look(cluster(), identity.node());
-            if (round++ % ROUNDS_A_RENEWAL == 0) {
+            decommissioner.runIfDue(cluster(), identity.node());
+            if (round++ % HEARTBEATS_PER_RENEWAL_CHECK == 0) {
                 renewCertificate(known.get());
             }
         }
@@ -424,17 +424,17 @@ public final class ClusterMembership implements AutoCloseable {
     private void renewCertificate(MemberFile known) {
         try {
             if (certificates().renewIfDue(clock.instant(), identity.node(), known.address().host())) {
-                LOG.info("this node has a new certificate, until {}", certificates().expires());
+                LOG.info("this node has a new certificate, until {}", certificates().expiresAt());
             }
         } catch (IOException e) {
-            LOG.warn("this node's certificate expires at {}, and there is no new one yet: {}", certificates().expires(),
+            LOG.warn("this node's certificate expires at {}, and there is no new one yet: {}", certificates().expiresAt(),
                     e.getMessage());
         }
     }
 
     @Override
     public void close() {
-        watch.close();
+        heartbeatTask.close();
         NodeServer listening = server;
         if (listening != null) {
             listening.close();

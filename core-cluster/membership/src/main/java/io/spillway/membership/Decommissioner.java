@@ -23,9 +23,9 @@ final class Decommissioner {
      * Removes a drained node or transfers leadership, if either is due. Only the leader acts, and it never removes
      * itself.
      */
-    void look(ClusterNode own, NodeId self) {
+    void runIfDue(ClusterNode own, NodeId self) {
         MemberDirectory directory = own.member();
-        if (!directory.leads()) {
+        if (!directory.isLeader()) {
             return;
         }
         Conscience conscience = own.conscience();
@@ -41,7 +41,7 @@ final class Decommissioner {
                 if (node.equals(self)) {
                     directory.handOver();
                 } else if (own.repair().isEmpty(node) && !directory.groups().holdsReplicas(node)) {
-                    leave(own, node);
+                    removeNode(own, node);
                 }
                 return;
             }
@@ -49,14 +49,14 @@ final class Decommissioner {
     }
 
     private static boolean mayLead(Conscience conscience, NodeId node) {
-        return conscience.reaches(node) && conscience.mark(node)
+        return conscience.isReachable(node) && conscience.mark(node)
                 .filter(mark -> mark.equals(new Mark.Locked(0)) || mark.equals(new Mark.Draining(true))).isEmpty();
     }
 
-    private static void leave(ClusterNode own, NodeId node) {
+    private static void removeNode(ClusterNode own, NodeId node) {
         try {
             own.member().groups().remove(node);
-            own.mark(node.toString(), Optional.empty());
+            own.setMark(node.toString(), Optional.empty());
             LOG.info("node {} is empty, and has left", node);
         } catch (IOException | ObjectStoreException e) {
             LOG.warn("node {} is empty, and cannot leave now: {}", node, e.getMessage());

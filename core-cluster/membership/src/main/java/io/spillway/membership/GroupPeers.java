@@ -19,15 +19,15 @@ import io.spillway.cluster.directory.topology.GroupMap;
 /** Divides background work by the leaders of the metadata groups. */
 record GroupPeers(ClusterMembership membership) implements Peers {
     /** Scanning or backing up a large bucket takes hours. */
-    private static final Duration LONGEST_CALL = Duration.ofDays(1);
-    private static final int ATTEMPTS = 3;
+    private static final Duration CALL_TIMEOUT = Duration.ofDays(1);
+    private static final int MAX_ATTEMPTS = 3;
 
     private Groups groups() {
         return membership.cluster().member().groups();
     }
 
     @Override
-    public boolean isElsewhere(ContainerRef bucket) {
+    public boolean isLedElsewhere(ContainerRef bucket) {
         return !membership.cluster().member().leads(bucket);
     }
 
@@ -37,8 +37,8 @@ record GroupPeers(ClusterMembership membership) implements Peers {
     }
 
     @Override
-    public Map<Integer, Long> led() {
-        return groups().led();
+    public Map<Integer, Long> ledGroups() {
+        return groups().ledTerms();
     }
 
     @Override
@@ -63,17 +63,17 @@ record GroupPeers(ClusterMembership membership) implements Peers {
         return new Peers.Service<>() {
             @Override
             public <T> Optional<T> atLeader(ContainerRef bucket, Call<S, T> call) throws IOException {
-                return callLeader(() -> groupOf(bucket), node -> call.on(client(node, LONGEST_CALL)));
+                return callLeader(() -> groupOf(bucket), node -> call.on(client(node, CALL_TIMEOUT)));
             }
 
             @Override
             public <T> Optional<T> atRoot(Call<S, T> call) throws IOException {
-                return callLeader(() -> GroupMap.ROOT, node -> call.on(client(node, LONGEST_CALL)));
+                return callLeader(() -> GroupMap.ROOT, node -> call.on(client(node, CALL_TIMEOUT)));
             }
 
             @Override
             public <T> List<T> atOthers(Duration timeout, Call<S, T> call) {
-                return membership.routes().askOthers(groups().workers(), node -> call.on(client(node, timeout)));
+                return membership.routes().callPeers(groups().workers(), node -> call.on(client(node, timeout)));
             }
 
             private S client(NodeId node, Duration timeout) {
@@ -92,7 +92,7 @@ record GroupPeers(ClusterMembership membership) implements Peers {
             } catch (IOException | UncheckedIOException e) {
                 NodeId failed = leader;
                 leader = groups().workerOf(group.getAsInt()).orElse(membership.self());
-                if (attempt == ATTEMPTS || leader.equals(failed)) {
+                if (attempt == MAX_ATTEMPTS || leader.equals(failed)) {
                     throw new IOException("node " + failed + ": " + e.getMessage(), e);
                 }
             }

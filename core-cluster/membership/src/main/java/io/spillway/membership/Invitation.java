@@ -17,7 +17,7 @@ import io.spillway.cluster.link.NodeAddress;
 record Invitation(NodeAddress node, byte[] authority, byte[] secret) {
     private static final int LENGTH = 16;
 
-    static Invitation fresh(NodeAddress node, byte[] authority, SecureRandom random) {
+    static Invitation generate(NodeAddress node, byte[] authority, SecureRandom random) {
         byte[] secret = new byte[LENGTH];
         random.nextBytes(secret);
         return new Invitation(node, authority, secret);

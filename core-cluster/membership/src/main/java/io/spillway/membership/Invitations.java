@@ -14,13 +14,13 @@ import io.spillway.cluster.link.RefusedCall;
 
 /** This node's unused invitations, which are lost on restart. */
 final class Invitations {
-    private static final Duration GOOD_FOR = Duration.ofHours(1);
+    private static final Duration VALIDITY = Duration.ofHours(1);
 
     private final InstantSource clock;
-    private final Map<Invitation, Invited> open = new ConcurrentHashMap<>();
+    private final Map<Invitation, InvitationState> open = new ConcurrentHashMap<>();
 
     /** @param replaced the member whose place the node takes; empty for none */
-    private record Invited(Instant until, String replaced, Optional<Claim> claim) {}
+    private record InvitationState(Instant until, String replaced, Optional<Claim> claim) {}
 
     private record Claim(NodeId node, NodeAddress address) {}
 
@@ -30,7 +30,7 @@ final class Invitations {
 
     void add(Invitation invitation, String replaced) {
         open.values().removeIf(invited -> invited.until.isBefore(clock.instant()));
-        open.put(invitation, new Invited(clock.instant().plus(GOOD_FOR), replaced, Optional.empty()));
+        open.put(invitation, new InvitationState(clock.instant().plus(VALIDITY), replaced, Optional.empty()));
     }
 
     boolean isOpen(Invitation invitation) {
@@ -38,23 +38,23 @@ final class Invitations {
     }
 
     /** An invitation that an operator has made to replace this member. */
-    Optional<Invitation> replacing(String member) {
+    Optional<Invitation> findReplacing(String member) {
         return unexpired().filter(entry -> entry.getValue().replaced.equals(member)).map(Map.Entry::getKey).findAny();
     }
 
-    private Stream<Map.Entry<Invitation, Invited>> unexpired() {
+    private Stream<Map.Entry<Invitation, InvitationState>> unexpired() {
         return open.entrySet().stream().filter(entry -> entry.getValue().until.isAfter(clock.instant()));
     }
 
     /** Returns the member whose place the new node takes; empty for none. */
-    String replaced(byte[] secret, NodeAddress from) throws RefusedCall {
+    String replacedMember(byte[] secret, NodeAddress from) throws RefusedCall {
         return find(secret, from).getValue().replaced;
     }
 
     /** Reserves an invitation for an address, which may ask again if the answer is lost. */
     synchronized void claim(byte[] secret, NodeId node, NodeAddress from) throws RefusedCall {
         open.computeIfPresent(find(secret, from).getKey(),
-                (_, invited) -> new Invited(invited.until, invited.replaced, Optional.of(new Claim(node, from))));
+                (_, invited) -> new InvitationState(invited.until, invited.replaced, Optional.of(new Claim(node, from))));
     }
 
     /** Uses up the invitation of a node that has shown its certificate. */
@@ -64,7 +64,7 @@ final class Invitations {
         }
     }
 
-    private Map.Entry<Invitation, Invited> find(byte[] secret, NodeAddress from) throws RefusedCall {
+    private Map.Entry<Invitation, InvitationState> find(byte[] secret, NodeAddress from) throws RefusedCall {
         return unexpired()
                 .filter(entry -> entry.getKey().matches(secret)
                         && entry.getValue().claim.map(claim -> claim.address.equals(from)).orElse(true))

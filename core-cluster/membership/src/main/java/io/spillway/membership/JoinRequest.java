@@ -38,7 +38,7 @@ import io.spillway.cluster.link.RefusedCall;
 record JoinRequest(byte[] secret, NodeId node, NodeAddress address, int newest, boolean hasVolumes,
         List<VolumeIdentity> volumes) {
     /** Over 500 volumes fit. */
-    private static final int LONGEST = 64 << 10;
+    private static final int MAX_BYTES = 64 << 10;
 
     byte[] encode() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -59,7 +59,7 @@ record JoinRequest(byte[] secret, NodeId node, NodeAddress address, int newest, 
     }
 
     static JoinRequest read(InputStream body) throws IOException {
-        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(body.readNBytes(LONGEST)))) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(body.readNBytes(MAX_BYTES)))) {
             byte[] secret = in.readNBytes(16);
             NodeId node = new NodeId(id(in));
             NodeAddress address = NodeAddress.parse(in.readUTF());
@@ -72,7 +72,7 @@ record JoinRequest(byte[] secret, NodeId node, NodeAddress address, int newest, 
             }
             return new JoinRequest(secret, node, address, newest, hasVolumes, volumes);
         } catch (EOFException | UTFDataFormatException | IllegalArgumentException e) {
-            throw new RefusedCall(RefusedCall.BAD, "this is not a valid join request");
+            throw new RefusedCall(RefusedCall.BAD_REQUEST, "this is not a valid join request");
         }
     }
 
@@ -89,7 +89,7 @@ record JoinRequest(byte[] secret, NodeId node, NodeAddress address, int newest, 
         Set<NodeId> staying = cluster.member().members().stream().map(Peer::name)
                 .filter(name -> !name.equals(replaced)).map(GroupMember::nodeOf).collect(Collectors.toSet());
         if (hasVolumes && volumes.isEmpty() && (replaced.isEmpty() || !GroupMember.nodeOf(replaced).equals(node))) {
-            throw belongsTo(node);
+            throw ownershipError(node);
         }
         for (VolumeIdentity volume : volumes) {
             if (!volume.cluster().equals(id)) {
@@ -98,7 +98,7 @@ record JoinRequest(byte[] secret, NodeId node, NodeAddress address, int newest, 
             }
             Optional<NodeId> holder = cluster.conscience().volume(volume.volume()).map(ChunkVolume::node);
             if (staying.contains(volume.node()) && (holder.isEmpty() || volume.node().equals(node))) {
-                throw belongsTo(volume.node());
+                throw ownershipError(volume.node());
             }
             if (holder.filter(staying::contains).isPresent()) {
                 throw new RefusedCall(RefusedCall.CONFLICT, "its volume " + volume.volume() + " is in use on node "
@@ -107,7 +107,7 @@ record JoinRequest(byte[] secret, NodeId node, NodeAddress address, int newest, 
         }
     }
 
-    private static RefusedCall belongsTo(NodeId owner) {
+    private static RefusedCall ownershipError(NodeId owner) {
         return new RefusedCall(RefusedCall.CONFLICT,
                 "its volumes belong to node " + owner
                         + ". If that node is a member, create the invitation with: spillway node replace " + owner

@@ -11,19 +11,19 @@ import io.spillway.cluster.link.RefusedCall;
 
 /** Forwards admin requests and calls from the other site to the root group's leader, and handles them there. */
 public final class LeaderForwarding {
-    static final String ADMIN = "/administration";
-    static final String SITE = "/site";
+    static final String ADMIN_PATH = "/administration";
+    static final String SITE_PATH = "/site";
     /** How long to wait for a new leader to be elected. */
-    private static final Duration ELECTION = Duration.ofSeconds(5);
-    private static final Duration ADMINISTRATION = Duration.ofMinutes(2);
+    private static final Duration ELECTION_WAIT = Duration.ofSeconds(5);
+    private static final Duration ADMIN_TIMEOUT = Duration.ofMinutes(2);
     /** The other site's long poll returns within 20 seconds, and that site times out after a minute. */
-    private static final Duration OTHER_SITE = Duration.ofMinutes(1);
+    private static final Duration SITE_CALL_TIMEOUT = Duration.ofMinutes(1);
 
     private final ClusterMembership nodes;
     private volatile AdminRequestHandler administration = _ -> {
         throw new RefusedCall(RefusedCall.BUSY, "this node is starting");
     };
-    private volatile OfSite site = _ -> {
+    private volatile SiteCallHandler site = _ -> {
         throw new RefusedCall(RefusedCall.BUSY, "this node is starting");
     };
 
@@ -32,16 +32,16 @@ public final class LeaderForwarding {
     }
 
     /** Handles, on the leader, calls from the other site that followers forward. */
-    public interface OfSite {
+    public interface SiteCallHandler {
         byte[] answer(byte[] call) throws IOException;
     }
 
     /** Sets the handler of admin requests that are forwarded to this node. */
-    public void administeredBy(AdminRequestHandler own) {
+    public void setAdminHandler(AdminRequestHandler own) {
         administration = own;
     }
 
-    public void sitesAnsweredBy(OfSite own) {
+    public void setSiteHandler(SiteCallHandler own) {
         site = own;
     }
 
@@ -50,37 +50,37 @@ public final class LeaderForwarding {
      *
      * @return empty if this node must handle it, because it is the leader or there is none
      */
-    public Optional<AdminRequestHandler.Answer> elsewhere(AdminRequestHandler.Request request) throws IOException {
-        long end = System.nanoTime() + ELECTION.toNanos();
+    public Optional<AdminRequestHandler.Answer> forwardAdminRequest(AdminRequestHandler.Request request) throws IOException {
+        long end = System.nanoTime() + ELECTION_WAIT.toNanos();
         while (true) {
-            Optional<NodeClient> leader = nodes.routes().leader();
+            Optional<NodeClient> leader = nodes.routes().leaderClient();
             boolean last = System.nanoTime() - end > 0;
-            if (leader.isEmpty() && (last || nodes.cluster().member().leads())) {
+            if (leader.isEmpty() && (last || nodes.cluster().member().isLeader())) {
                 return Optional.empty();
             }
             if (leader.isPresent()) {
                 try {
                     return Optional.of(AdminRequestHandler.Answer
-                            .decode(leader.get().once(ADMIN, request.encode(), ADMINISTRATION)));
+                            .decode(leader.get().callAtMostOnce(ADMIN_PATH, request.encode(), ADMIN_TIMEOUT)));
                 } catch (ConnectException e) {
                     if (last) {
                         throw e;
                     }
                 }
             }
-            LockSupport.parkNanos(ELECTION.toNanos() / 50);
+            LockSupport.parkNanos(ELECTION_WAIT.toNanos() / 50);
         }
     }
 
     /** Forwards a call from the other site to the leader. The call may be delivered twice. */
-    public byte[] askForSite(byte[] call) throws IOException {
-        return nodes.routes().leader()
+    public byte[] forwardSiteCall(byte[] call) throws IOException {
+        return nodes.routes().leaderClient()
                 .orElseThrow(() -> new IOException("the cluster has no leader now; try again in a moment"))
-                .call("POST", SITE, call, OTHER_SITE);
+                .call("POST", SITE_PATH, call, SITE_CALL_TIMEOUT);
     }
 
     /** Handles a forwarded site call. A failure is not logged here: the other site gets the reason and retries. */
-    byte[] answerSite(byte[] call) throws RefusedCall {
+    byte[] handleSiteCall(byte[] call) throws RefusedCall {
         try {
             return site.answer(call);
         } catch (IOException e) {
@@ -88,7 +88,7 @@ public final class LeaderForwarding {
         }
     }
 
-    byte[] answerAdmin(byte[] request) throws IOException {
+    byte[] handleAdminRequest(byte[] request) throws IOException {
         return administration.answer(AdminRequestHandler.Request.decode(request)).encode();
     }
 }

@@ -30,7 +30,7 @@ record MemberFile(String name, NodeAddress address, List<NodeAddress> joining, S
         joining = List.copyOf(joining);
     }
 
-    static Path certificates(Path data) {
+    static Path certificateFile(Path data) {
         return data.resolve(FOLDER).resolve(CERTIFICATES);
     }
 
@@ -44,17 +44,17 @@ record MemberFile(String name, NodeAddress address, List<NodeAddress> joining, S
         try {
             return Optional.of(
                     new MemberFile(lines.getProperty("name", ""), NodeAddress.parse(lines.getProperty("address", "")),
-                            addresses(lines.getProperty("joining", "")), lines.getProperty("replaced", "")));
+                            parseAddresses(lines.getProperty("joining", "")), lines.getProperty("replaced", "")));
         } catch (IllegalArgumentException e) {
             throw new IOException(file + " is damaged (" + e.getMessage() + "); restore it from a backup", e);
         }
     }
 
-    static List<NodeAddress> addresses(String text) {
+    static List<NodeAddress> parseAddresses(String text) {
         return Stream.of(text.split(",", -1)).filter(address -> !address.isBlank()).map(NodeAddress::parse).toList();
     }
 
-    static String text(List<NodeAddress> addresses) {
+    static String formatAddresses(List<NodeAddress> addresses) {
         return addresses.stream().map(NodeAddress::toString).collect(Collectors.joining(","));
     }
 
@@ -66,7 +66,7 @@ record MemberFile(String name, NodeAddress address, List<NodeAddress> joining, S
                 address=%s
                 joining=%s
                 replaced=%s
-                """.formatted(name, address, text(joining), replaced));
+                """.formatted(name, address, formatAddresses(joining), replaced));
     }
 
     MemberFile joined() {

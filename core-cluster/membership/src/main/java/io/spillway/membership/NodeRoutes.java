@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /** The routes that features add to the cluster port, and the calls to them on other nodes. */
 public final class NodeRoutes {
     private static final Logger LOG = LoggerFactory.getLogger(NodeRoutes.class);
-    private static final Duration CHECK = Duration.ofMillis(500);
+    private static final Duration REACHABILITY_CHECK_INTERVAL = Duration.ofMillis(500);
 
     private final ClusterMembership membership;
     private final Map<String, UnaryOperator<byte[]>> handlers = new ConcurrentHashMap<>();
@@ -56,9 +56,9 @@ public final class NodeRoutes {
             return;
         }
         try {
-            call.answer(200, handler.apply(ClusterMembership.body(call)));
+            call.respond(200, handler.apply(ClusterMembership.readBody(call)));
         } catch (UncheckedIOException e) {
-            throw new RefusedCall(RefusedCall.FAILED,
+            throw new RefusedCall(RefusedCall.INTERNAL_ERROR,
                     String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
         }
     }
@@ -77,8 +77,8 @@ public final class NodeRoutes {
         var task = new FutureTask<>(() -> call(node, route, request, timeout));
         Thread thread = Thread.startVirtualThread(task);
         try {
-            while (!thread.join(CHECK)) {
-                if (!membership.cluster().conscience().reaches(node)) {
+            while (!thread.join(REACHABILITY_CHECK_INTERVAL)) {
+                if (!membership.cluster().conscience().isReachable(node)) {
                     throw new IOException("it does not answer");
                 }
             }
@@ -97,12 +97,12 @@ public final class NodeRoutes {
     public List<String> collect(String route, String query) {
         byte[] request = query.getBytes(StandardCharsets.UTF_8);
         return Stream.concat(Stream.ofNullable(handlers.get(route)).map(own -> own.apply(request)),
-                askOthers(otherNodes(),
-                        node -> call(node, route, request, Peers.Service.BRIEF)).stream())
+                callPeers(otherNodes(),
+                        node -> call(node, route, request, Peers.Service.DEFAULT_TIMEOUT)).stream())
                 .filter(answer -> answer.length > 0).map(answer -> new String(answer, StandardCharsets.UTF_8)).toList();
     }
 
-    <T> List<T> askOthers(List<NodeId> nodes, Peers.Call<NodeId, T> call) {
+    <T> List<T> callPeers(List<NodeId> nodes, Peers.Call<NodeId, T> call) {
         return nodes.stream().filter(node -> !node.equals(membership.self()))
                 .gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES, node -> {
                     try {
@@ -123,13 +123,13 @@ public final class NodeRoutes {
                 .filter(member -> !GroupMember.nodeOf(member.name()).equals(membership.self()));
     }
 
-    List<NodeClient> others() {
+    List<NodeClient> peerClients() {
         return otherMembers().map(GroupMember::addressOf).map(membership::client).toList();
     }
 
     /** Returns a client of the leader; empty if this node is the leader or there is none. */
-    Optional<NodeClient> leader() {
-        return membership.cluster().member().leader().filter(_ -> !membership.cluster().member().leads())
+    Optional<NodeClient> leaderClient() {
+        return membership.cluster().member().leader().filter(_ -> !membership.cluster().member().isLeader())
                 .flatMap(name -> otherMembers().filter(member -> member.name().equals(name)).findFirst())
                 .map(GroupMember::addressOf).map(membership::client);
     }

@@ -47,7 +47,7 @@ final class PeerAdmission implements NodeCall.Service {
 
     private synchronized Reply reply(Request request) throws IOException {
         MemberDirectory directory = nodes.cluster().member();
-        if (!directory.leads()) {
+        if (!directory.isLeader()) {
             return new Reply(State.MEMBER, "it is a member, but not the leader");
         }
         List<Peer> members = directory.members();
@@ -64,7 +64,7 @@ final class PeerAdmission implements NodeCall.Service {
                 .filter(member -> GroupMember.addressOf(member).equals(request.from())).map(Peer::name).findFirst();
         // A disk that is not mounted looks like a lost one, and a replacement gives up the member's data: an operator decides.
         Optional<String> invitation = former.isPresent()
-                ? invitations.replacing(former.get()).map(Invitation::toString)
+                ? invitations.findReplacing(former.get()).map(Invitation::toString)
                 : Optional.of(nodes.invite(Optional.empty(), Optional.empty()));
         if (invitation.isEmpty()) {
             return new Reply(State.MEMBER,

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerDiscovery {
     private static final Logger LOG = LoggerFactory.getLogger(PeerDiscovery.class);
-    private static final Duration RETRY = Duration.ofSeconds(1);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
     /** An unchanged reason for waiting is logged about once a minute. */
     private static final int RETRIES_PER_LOG = 60;
 
@@ -43,7 +43,7 @@ public final class PeerDiscovery {
     private int retries;
 
     /** What the disks of a node outside a cluster hold. */
-    public enum Disks {
+    public enum DiskContents {
         EMPTY,
         /** Volumes of a node that has lost its data directory. */
         VOLUMES_ONLY,
@@ -69,13 +69,13 @@ public final class PeerDiscovery {
         while (true) {
             List<NodeAddress> local = candidates.stream().filter(PeerDiscovery::isLocal).toList();
             if (local.size() > 1) {
-                throw new IOException("several of cluster.peers are on this machine (" + MemberFile.text(local)
+                throw new IOException("several of cluster.peers are on this machine (" + MemberFile.formatAddresses(local)
                         + "); set cluster.address to one of them");
             }
             if (local.size() == 1) {
                 return local.getFirst();
             }
-            pause(List.of(MemberFile.text(candidates)
+            pause(List.of(MemberFile.formatAddresses(candidates)
                     + " does not resolve to an address of this machine; if this lasts, check DNS and cluster.peers"));
         }
     }
@@ -95,9 +95,9 @@ public final class PeerDiscovery {
      * @return the invitation to join with; empty if this node must found the cluster
      * @throws IOException if waiting cannot help
      */
-    public Optional<String> discover(NodeAddress self, Disks disks) throws IOException, InterruptedException {
+    public Optional<String> discover(NodeAddress self, DiskContents disks) throws IOException, InterruptedException {
         boolean first = self.equals(peers.getFirst());
-        if (disks == Disks.STANDALONE && !first) {
+        if (disks == DiskContents.STANDALONE && !first) {
             throw new IOException(
                     "its data directory holds a standalone node. To build the cluster on that data, list " + self
                             + " first in cluster.peers; to join, start with an empty data directory and empty volumes");
@@ -108,14 +108,14 @@ public final class PeerDiscovery {
                 Poll poll = new Poll();
                 peers.stream().filter(peer -> !peer.equals(self))
                         .forEach(peer -> poll.ask(new Request(self, peer, peers)));
-                if (disks == Disks.RESTORED) {
+                if (disks == DiskContents.RESTORED) {
                     if (poll.clusterExists) {
                         throw new IOException(
                                 "it was restored from a backup, and some of its peers still run a cluster; stop them first");
                     }
                     return Optional.empty();
                 }
-                if (poll.clusterExists && disks == Disks.STANDALONE) {
+                if (poll.clusterExists && disks == DiskContents.STANDALONE) {
                     throw new IOException(
                             "its data directory holds a standalone node, and its peers already have a cluster;"
                                     + " to join, start with an empty data directory and empty volumes");
@@ -128,7 +128,7 @@ public final class PeerDiscovery {
                 }
                 if (!poll.obstacles.isEmpty()) {
                     pause(poll.obstacles);
-                } else if (disks == Disks.VOLUMES_ONLY) {
+                } else if (disks == DiskContents.VOLUMES_ONLY) {
                     throw new IOException(
                             "its volumes belong to an earlier node, and no peer has a cluster; mount the data directory, or name empty volumes");
                 } else if (first) {
@@ -172,20 +172,20 @@ public final class PeerDiscovery {
         }
     }
 
-    private Reply reply(Request request, NodeAddress self, Disks disks) throws RefusedCall {
+    private Reply reply(Request request, NodeAddress self, DiskContents disks) throws RefusedCall {
         if (!request.to().equals(self)) {
             throw new RefusedCall(RefusedCall.CONFLICT,
                     "the node at that address is " + self + "; check DNS and cluster.peers");
         }
         if (!request.peers().equals(peers)) {
-            throw new RefusedCall(RefusedCall.CONFLICT, "its cluster.peers is " + MemberFile.text(peers)
+            throw new RefusedCall(RefusedCall.CONFLICT, "its cluster.peers is " + MemberFile.formatAddresses(peers)
                     + "; give every node the same list in the same order");
         }
-        if (disks == Disks.VOLUMES_ONLY) {
+        if (disks == DiskContents.VOLUMES_ONLY) {
             throw new RefusedCall(RefusedCall.CONFLICT,
                     "its volumes belong to an earlier node; mount its data directory");
         }
-        return disks == Disks.RESTORED
+        return disks == DiskContents.RESTORED
                 ? new Reply(State.MEMBER, "it was restored, and is starting")
                 : new Reply(State.NEW, "");
     }
@@ -194,7 +194,7 @@ public final class PeerDiscovery {
     private static NodeCertificates temporaryCertificates(NodeAddress self) throws IOException {
         Path folder = Files.createTempDirectory("spillway-discovery-");
         Path file = folder.resolve("node.p12");
-        NodeCertificates certificates = NodeCertificates.found(file, new ClusterId(UUID.randomUUID()),
+        NodeCertificates certificates = NodeCertificates.createForNewCluster(file, new ClusterId(UUID.randomUUID()),
                 new NodeId(UUID.randomUUID()), self.host());
         Files.delete(file);
         Files.delete(folder);
@@ -206,6 +206,6 @@ public final class PeerDiscovery {
             reasons.forEach(reason -> LOG.warn("Waiting for the cluster: {}", reason));
             logged = reasons;
         }
-        Thread.sleep(RETRY);
+        Thread.sleep(RETRY_INTERVAL);
     }
 }

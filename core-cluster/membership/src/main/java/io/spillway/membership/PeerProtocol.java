@@ -51,10 +51,10 @@ public final class PeerProtocol {
     }
 
     Reply ask(Request request) throws IOException {
-        byte[] sent = secret.encrypt(request.from + "\n" + request.to + "\n" + MemberFile.text(request.peers),
+        byte[] sent = secret.encrypt(request.from + "\n" + request.to + "\n" + MemberFile.formatAddresses(request.peers),
                 NO_CONTEXT);
         try (NodeClient client = NodeClient.unverified(request.to);
-                NodeClient.Answer answer = client.open("POST", PATH, sent, TIMEOUT)) {
+                NodeClient.StreamedResponse answer = client.open("POST", PATH, sent, TIMEOUT)) {
             String[] lines = secret.decrypt(answer.body().readNBytes(MAX_MESSAGE_BYTES), sent)
                     .orElseThrow(() -> new IOException(
                             "its reply is not authenticated by the cluster secret; check cluster.peers"))
@@ -73,7 +73,7 @@ public final class PeerProtocol {
                 "it has a different cluster secret; give cluster.secret-file the same content on every node"))
                 .split("\n", -1);
         Reply reply = responder.reply(
-                new Request(NodeAddress.parse(lines[0]), NodeAddress.parse(lines[1]), MemberFile.addresses(lines[2])));
-        call.answer(200, secret.encrypt(reply.state + "\n" + reply.detail, received));
+                new Request(NodeAddress.parse(lines[0]), NodeAddress.parse(lines[1]), MemberFile.parseAddresses(lines[2])));
+        call.respond(200, secret.encrypt(reply.state + "\n" + reply.detail, received));
     }
 }

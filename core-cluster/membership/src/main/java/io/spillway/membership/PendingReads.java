@@ -24,7 +24,7 @@ public final class PendingReads {
     public PendingReads(ClusterMembership membership) {
         this.membership = membership;
         membership.routes().register(ROUTE, _ -> {
-            storeOwn();
+            flushLocal();
             return new byte[0];
         });
     }
@@ -33,14 +33,14 @@ public final class PendingReads {
      * Waits until all reachable nodes have flushed their read statistics. A node that is down has lost them, and must
      * not block policies.
      */
-    public void store() {
-        storeOwn();
+    public void flushAllNodes() {
+        flushLocal();
         if (!membership.isTogether() || !membership.cluster().member().levels().current().isAtLeast(FormatLevel.V25)) {
             return;
         }
         NodeRoutes routes = membership.routes();
         List<NodeId> silent = new ArrayList<>(routes.otherNodes());
-        silent.removeAll(routes.askOthers(silent, node -> {
+        silent.removeAll(routes.callPeers(silent, node -> {
             byte[] _ = routes.callWhileReachable(node, ROUTE, new byte[0], TIMEOUT);
             return node;
         }));
@@ -50,7 +50,7 @@ public final class PendingReads {
         }
     }
 
-    private void storeOwn() {
+    private void flushLocal() {
         membership.cluster().readNotes().flush(membership.cluster().directory());
     }
 }

@@ -30,10 +30,10 @@ import io.spillway.cluster.link.RefusedCall;
  */
 public final class QuorumRecovery {
     /** This path serves the retirement tokens without authentication, one per line. */
-    static final String RETIRED = "/retired";
+    static final String RETIRED_PATH = "/retired";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final int LONGEST_ANSWER = 64 << 10;
+    private static final int MAX_RESPONSE_BYTES = 64 << 10;
 
     private final Path data;
     private final Path directory;
@@ -65,7 +65,7 @@ public final class QuorumRecovery {
     }
 
     /** The members that a recovery removes. */
-    public List<Peer> others() throws IOException {
+    public List<Peer> otherMembers() throws IOException {
         return quorum.members().stream().filter(peer -> !GroupMember.nodeOf(peer.name()).equals(identity.node()))
                 .toList();
     }
@@ -77,21 +77,21 @@ public final class QuorumRecovery {
     }
 
     private void requireOthersDown() throws IOException {
-        NodeCertificates certificates = NodeCertificates.open(MemberFile.certificates(data));
+        NodeCertificates certificates = NodeCertificates.open(MemberFile.certificateFile(data));
         requireNotRetired(directory, member.address(), certificates);
-        List<NodeAddress> running = others().stream().map(GroupMember::addressOf)
-                .filter(address -> answers(address, certificates)).toList();
+        List<NodeAddress> running = otherMembers().stream().map(GroupMember::addressOf)
+                .filter(address -> isRunning(address, certificates)).toList();
         if (!running.isEmpty()) {
-            throw new IOException("other members are running (" + MemberFile.text(running) + "). "
+            throw new IOException("other members are running (" + MemberFile.formatAddresses(running) + "). "
                     + (2 * (running.size() + 1) > quorum.members().size()
                             ? "With this node they have a quorum: start it, and use \"spillway node replace\" for lost nodes"
                             : "Stop them first"));
         }
     }
 
-    private static boolean answers(NodeAddress address, NodeCertificates certificates) {
+    private static boolean isRunning(NodeAddress address, NodeCertificates certificates) {
         try (NodeClient client = new NodeClient(address, certificates)) {
-            byte[] _ = client.call("GET", Upgrade.SUPPORTED, new byte[0], TIMEOUT);
+            byte[] _ = client.call("GET", Upgrade.SUPPORTED_LEVEL_PATH, new byte[0], TIMEOUT);
             return true;
         } catch (IOException e) {
             return e instanceof RefusedCall;
@@ -101,11 +101,11 @@ public final class QuorumRecovery {
     /** Changes the authority first: once its log is forced, this node must never meet the former members again. */
     public void run(SecureRandom random) throws IOException {
         requireOthersDown();
-        Path file = MemberFile.certificates(data);
+        Path file = MemberFile.certificateFile(data);
         NodeCertificates certificates = NodeCertificates.open(file);
         if (!keepsNodes()) {
             PrivateFile.write(tokenFile(data), tokens(data) + certificates.retirementToken() + "\n");
-            certificates = NodeCertificates.found(file, identity.cluster(), identity.node(), member.address().host());
+            certificates = NodeCertificates.createForNewCluster(file, identity.cluster(), identity.node(), member.address().host());
         }
         // Chunks of writes that this node never heard of must not be swept as orphans.
         new RestoredMark(clock.instant(), RestoredMark.of(directory).map(RestoredMark::lost).orElse(Set.of()))
@@ -125,7 +125,7 @@ public final class QuorumRecovery {
     /** Asks the members that a closed directory knows whether one of them has been recovered without this node. */
     static void requireNotRetired(Path directory, NodeAddress self, NodeCertificates certificates) throws IOException {
         Path raft = directory.resolve("raft");
-        if (ReplicatedLog.isOfOneNode(raft)) {
+        if (ReplicatedLog.isSingleNode(raft)) {
             return;
         }
         for (Peer peer : ReplicatedLog.members(raft)) {
@@ -140,8 +140,8 @@ public final class QuorumRecovery {
 
     private static List<String> tokensAt(NodeAddress address) {
         try (NodeClient client = NodeClient.unverified(address);
-                NodeClient.Answer answer = client.open("GET", RETIRED, new byte[0], TIMEOUT)) {
-            return new String(answer.body().readNBytes(LONGEST_ANSWER), StandardCharsets.US_ASCII).lines().toList();
+                NodeClient.StreamedResponse answer = client.open("GET", RETIRED_PATH, new byte[0], TIMEOUT)) {
+            return new String(answer.body().readNBytes(MAX_RESPONSE_BYTES), StandardCharsets.US_ASCII).lines().toList();
         } catch (IOException _) {
             return List.of();
         }

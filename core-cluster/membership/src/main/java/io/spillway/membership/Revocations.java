@@ -31,24 +31,24 @@ final class Revocations {
     static void update(MemberDirectory directory, NodeCertificates certificates) {
         String prefix = "certificates/" + HexFormat.of().formatHex(certificates.fingerprint()) + "/";
         long term = directory.term();
-        if (directory.leads()) {
+        if (directory.isLeader()) {
             record(directory, prefix, term);
         }
-        certificates.revoke(directory.texts().all(prefix).entrySet().stream()
+        certificates.revoke(directory.stateStore().list(prefix).entrySet().stream()
                 .filter(node -> node.getValue().equals(REVOKED))
                 .map(node -> GroupMember.nodeOf(node.getKey().substring(prefix.length()))).collect(Collectors.toSet()));
     }
 
     /** Within one term, a record is committed only after the change of members that it follows. A failed one is tried again. */
     private static void record(MemberDirectory directory, String prefix, long term) {
-        Map<String, String> recorded = directory.texts().all(prefix);
+        Map<String, String> recorded = directory.stateStore().list(prefix);
         List<Peer> members = directory.members();
         Map<String, String> wanted = new HashMap<>();
         recorded.keySet().forEach(name -> wanted.put(name, REVOKED));
         members.forEach(member -> wanted.put(prefix + GroupMember.nodeOf(member.name()), MEMBER));
         wanted.forEach((name, state) -> {
             if (!members.isEmpty() && !state.equals(recorded.get(name))) {
-                Outcome _ = directory.proposeHere(term, new NamespaceCommand.KeepSetting(name, Optional.of(state)));
+                Outcome _ = directory.proposeAsLeader(term, new NamespaceCommand.KeepSetting(name, Optional.of(state)));
             }
         });
     }

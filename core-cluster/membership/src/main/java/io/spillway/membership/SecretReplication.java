@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.state.StateKind;
-import io.spillway.cluster.api.state.StatePlace;
+import io.spillway.cluster.api.state.StateLocation;
 import io.spillway.cluster.datadirectory.PrivateFile;
 import io.spillway.cluster.datadirectory.SecretFiles;
 import io.spillway.keys.MasterKey;
@@ -29,12 +29,12 @@ import org.slf4j.LoggerFactory;
 final class SecretReplication {
     private static final Logger LOG = LoggerFactory.getLogger(SecretReplication.class);
     private static final String MASTER_KEY = "master.key";
-    private static final List<String> NAMES = Stream.of(StateKind.values())
-            .flatMap(kind -> kind.place() instanceof StatePlace.DataFiles(boolean shared, var names) && shared
+    private static final List<String> SHARED_FILE_NAMES = Stream.of(StateKind.values())
+            .flatMap(kind -> kind.place() instanceof StateLocation.DataFiles(boolean shared, var names) && shared
                     ? names.stream()
                     : Stream.<String>empty())
             .toList();
-    private static final int LARGEST = 1 << 20;
+    private static final int MAX_FILE_BYTES = 1 << 20;
 
     private final Path data;
     private final MasterKeySource source;
@@ -44,22 +44,22 @@ final class SecretReplication {
         this.data = data;
     }
 
-    byte[] read() throws IOException {
-        List<Path> files = new ArrayList<>(NAMES.stream().map(data::resolve).filter(Files::isRegularFile).toList());
-        files.addAll(encryption());
+    byte[] encodeFiles() throws IOException {
+        List<Path> files = new ArrayList<>(SHARED_FILE_NAMES.stream().map(data::resolve).filter(Files::isRegularFile).toList());
+        files.addAll(accountKeyFiles());
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(all);
         for (Path file : files) {
             byte[] bytes = Files.readAllBytes(file);
             out.writeUTF(data.relativize(file).toString());
-            out.writeLong(time(file));
+            out.writeLong(modifiedMillis(file));
             out.writeInt(bytes.length);
             out.write(bytes);
         }
         return all.toByteArray();
     }
 
-    private List<Path> encryption() throws IOException {
+    private List<Path> accountKeyFiles() throws IOException {
         Path folder = data.resolve(SecretFiles.ACCOUNT_KEYS);
         if (!Files.exists(folder)) {
             return List.of();
@@ -70,7 +70,7 @@ final class SecretReplication {
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared as a record
-    private record Sent(long time, byte[] bytes) {}
+    private record ReceivedFile(long time, byte[] bytes) {}
 
     /**
      * Adopts newer and missing files. Only a tombstone removes a key, since the sender may have been offline when the
@@ -79,32 +79,32 @@ final class SecretReplication {
      * @return whether anything changed
      */
     boolean merge(byte[] all) throws IOException {
-        Map<String, Sent> files = sent(all);
+        Map<String, ReceivedFile> files = decodeFiles(all);
         Path master = data.resolve(MASTER_KEY);
         if (files.containsKey(MASTER_KEY) && Files.exists(master)
-                && !MasterKey.opens(files.get(MASTER_KEY).bytes, Files.readAllBytes(master))) {
+                && !MasterKey.containsCurrentKeyOf(files.get(MASTER_KEY).bytes, Files.readAllBytes(master))) {
             // The sender has an outdated master key, which would make this node's secrets unreadable.
             files.remove(MASTER_KEY);
         }
-        return take(files);
+        return applyFiles(files);
     }
 
     /** Merges the files and accepts any newer master key, for a node whose own master key is outdated. */
     boolean catchUp(byte[] all) throws IOException {
-        return take(sent(all));
+        return applyFiles(decodeFiles(all));
     }
 
     /**
      * Writes the files in name order, which puts the master key last, so that the old one stays until its files are
      * replaced.
      */
-    private boolean take(Map<String, Sent> files) throws IOException {
+    private boolean applyFiles(Map<String, ReceivedFile> files) throws IOException {
         boolean changed = false;
-        for (Map.Entry<String, Sent> file : files.entrySet()) {
+        for (Map.Entry<String, ReceivedFile> file : files.entrySet()) {
             Path path = data.resolve(file.getKey());
-            Sent sent = file.getValue();
+            ReceivedFile sent = file.getValue();
             if (!Files.exists(path) && !isDestroyed(file.getKey(), files)
-                    || Files.exists(path) && time(path) < sent.time
+                    || Files.exists(path) && modifiedMillis(path) < sent.time
                             && !Arrays.equals(Files.readAllBytes(path), sent.bytes)) {
                 if (file.getKey().equals(MASTER_KEY) && Files.exists(path) && !isUsable(sent)) {
                     continue;
@@ -115,7 +115,7 @@ final class SecretReplication {
                 changed = true;
             }
         }
-        for (Path key : encryption()) {
+        for (Path key : accountKeyFiles()) {
             if (isDestroyed(SecretFiles.ACCOUNT_KEYS + "/" + key.getFileName(), files)) {
                 PrivateFile.write(key, new byte[0]);
                 Files.delete(key);
@@ -126,7 +126,7 @@ final class SecretReplication {
     }
 
     /** Keeping the old file makes the rotation fail before the new key seals anything. */
-    private boolean isUsable(Sent masterKey) {
+    private boolean isUsable(ReceivedFile masterKey) {
         try {
             source.requireUsable(masterKey.bytes);
             return true;
@@ -136,40 +136,40 @@ final class SecretReplication {
         }
     }
 
-    private static Map<String, Sent> sent(byte[] all) throws IOException {
-        Map<String, Sent> files = new TreeMap<>();
+    private static Map<String, ReceivedFile> decodeFiles(byte[] all) throws IOException {
+        Map<String, ReceivedFile> files = new TreeMap<>();
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(all));
         while (in.available() > 0) {
             String name = in.readUTF();
             long time = in.readLong();
             int length = in.readInt();
-            if (length < 0 || length > LARGEST || name.contains("..")) {
+            if (length < 0 || length > MAX_FILE_BYTES || name.contains("..")) {
                 throw new IOException("the other node sent malformed key files");
             }
             byte[] bytes = new byte[length];
             in.readFully(bytes);
-            files.put(name, new Sent(time, bytes));
+            files.put(name, new ReceivedFile(time, bytes));
         }
         return files;
     }
 
     /** Returns whether another node's files have the same contents, ignoring timestamps. */
     boolean isSame(byte[] theirs) throws IOException {
-        return contents(theirs).equals(contents(read()));
+        return contents(theirs).equals(contents(encodeFiles()));
     }
 
     private static Map<String, ByteBuffer> contents(byte[] all) throws IOException {
         Map<String, ByteBuffer> contents = new TreeMap<>();
-        sent(all).forEach((name, file) -> contents.put(name, ByteBuffer.wrap(file.bytes)));
+        decodeFiles(all).forEach((name, file) -> contents.put(name, ByteBuffer.wrap(file.bytes)));
         return contents;
     }
 
-    private boolean isDestroyed(String name, Map<String, Sent> files) {
+    private boolean isDestroyed(String name, Map<String, ReceivedFile> files) {
         return SecretFiles.tombstoneOf(name)
                 .filter(mark -> files.containsKey(mark) || Files.exists(data.resolve(mark))).isPresent();
     }
 
-    private static long time(Path file) throws IOException {
+    private static long modifiedMillis(Path file) throws IOException {
         return Files.getLastModifiedTime(file).toMillis();
     }
 }

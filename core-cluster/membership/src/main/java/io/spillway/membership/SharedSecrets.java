@@ -10,14 +10,14 @@ import org.slf4j.LoggerFactory;
 
 /** Exchanges the key and token files with the other nodes. {@link SecretReplication} decides which version wins. */
 public final class SharedSecrets {
-    static final String FILES = "/files";
-    static final String CHANGED = "/files/changed";
+    static final String FILES_PATH = "/files";
+    static final String CHANGED_PATH = "/files/changed";
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(SharedSecrets.class);
 
     private final ClusterMembership nodes;
     private final SecretReplication files;
-    private volatile Step newFiles = () -> {};
+    private volatile Step changeListener = () -> {};
 
     SharedSecrets(ClusterMembership nodes, SecretReplication files) {
         this.nodes = nodes;
@@ -25,7 +25,7 @@ public final class SharedSecrets {
     }
 
     byte[] read() throws IOException {
-        return files.read();
+        return files.encodeFiles();
     }
 
     @FunctionalInterface
@@ -35,12 +35,12 @@ public final class SharedSecrets {
 
     /** Sets the listener that runs after another node has changed the files. */
     public void whenFilesChange(Step reading) {
-        newFiles = reading;
+        changeListener = reading;
     }
 
     void merge(byte[] theirs) throws IOException {
         if (files.merge(theirs)) {
-            newFiles.run();
+            changeListener.run();
         }
     }
 
@@ -49,16 +49,16 @@ public final class SharedSecrets {
      *
      * @throws IOException if they did not reach a majority
      */
-    public void spread() throws IOException {
+    public void replicateToMajority() throws IOException {
         if (!nodes.isTogether()) {
             return;
         }
-        byte[] all = files.read();
-        List<NodeClient> others = nodes.routes().others();
+        byte[] all = files.encodeFiles();
+        List<NodeClient> others = nodes.routes().peerClients();
         int have = 1;
         for (NodeClient other : others) {
             try {
-                byte[] _ = other.call("POST", CHANGED, all, TIMEOUT);
+                byte[] _ = other.call("POST", CHANGED_PATH, all, TIMEOUT);
                 have++;
             } catch (IOException e) {
                 LOG.warn("the node at {} did not receive the newest keys, and will fetch them later: {}", other.address(),
@@ -75,16 +75,16 @@ public final class SharedSecrets {
      *
      * @throws IOException if a node is unreachable or still has different files
      */
-    public void unite() throws IOException {
-        List<NodeClient> others = nodes.routes().others();
+    public void syncAllNodes() throws IOException {
+        List<NodeClient> others = nodes.routes().peerClients();
         for (NodeClient other : others) {
-            with(other, () -> merge(other.call("GET", FILES, new byte[0], TIMEOUT)));
+            requireSuccess(other, () -> merge(other.call("GET", FILES_PATH, new byte[0], TIMEOUT)));
         }
-        byte[] all = files.read();
+        byte[] all = files.encodeFiles();
         for (NodeClient other : others) {
-            with(other, () -> {
-                byte[] _ = other.call("POST", CHANGED, all, TIMEOUT);
-                if (!files.isSame(other.call("GET", FILES, new byte[0], TIMEOUT))) {
+            requireSuccess(other, () -> {
+                byte[] _ = other.call("POST", CHANGED_PATH, all, TIMEOUT);
+                if (!files.isSame(other.call("GET", FILES_PATH, new byte[0], TIMEOUT))) {
                     throw new IOException(
                             "its key files are changing, or it cannot unwrap the master key with Vault (see its log)");
                 }
@@ -96,17 +96,17 @@ public final class SharedSecrets {
      * Fetches the master key from peers, for a node that joined during a rotation and cannot decrypt the stored
      * secrets.
      */
-    public void takeMasterKey() {
-        for (NodeClient other : nodes.routes().others()) {
+    public void fetchMasterKey() {
+        for (NodeClient other : nodes.routes().peerClients()) {
             try {
-                boolean _ = files.catchUp(other.call("GET", FILES, new byte[0], TIMEOUT));
+                boolean _ = files.catchUp(other.call("GET", FILES_PATH, new byte[0], TIMEOUT));
             } catch (IOException e) {
                 LOG.info("cannot fetch the master key from the node at {}: {}", other.address(), e.getMessage());
             }
         }
     }
 
-    private static void with(NodeClient node, Step call) throws IOException {
+    private static void requireSuccess(NodeClient node, Step call) throws IOException {
         try {
             call.run();
         } catch (IOException e) {
@@ -115,10 +115,10 @@ public final class SharedSecrets {
         }
     }
 
-    void look() {
+    void pollPeers() {
         try {
             // A new leader may have been offline when a key was created.
-            (nodes.cluster().member().leads() ? nodes.routes().others() : nodes.routes().leader().stream().toList())
+            (nodes.cluster().member().isLeader() ? nodes.routes().peerClients() : nodes.routes().leaderClient().stream().toList())
                     .forEach(this::mergeFrom);
         } catch (RuntimeException e) {
             LOG.debug("the other nodes are not known now", e);
@@ -127,7 +127,7 @@ public final class SharedSecrets {
 
     void mergeFrom(NodeClient other) {
         try {
-            merge(other.call("GET", FILES, new byte[0], TIMEOUT));
+            merge(other.call("GET", FILES_PATH, new byte[0], TIMEOUT));
         } catch (IOException e) {
             LOG.debug("the shared files of {} cannot be compared now", other.address(), e);
         }

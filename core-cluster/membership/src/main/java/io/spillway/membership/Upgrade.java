@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /** Raises the format level once every node runs a release that supports it. Any node can do so, also beside an older leader. */
 public final class Upgrade {
     /** This path serves the highest format level that a node supports. */
-    static final String SUPPORTED = "/format-level";
+    static final String SUPPORTED_LEVEL_PATH = "/format-level";
     private static final Logger LOG = LoggerFactory.getLogger(Upgrade.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -71,7 +71,7 @@ public final class Upgrade {
             return FormatLevel.NEWEST.number();
         }
         try {
-            return Integer.valueOf(new String(nodes.client(node.address()).call("GET", SUPPORTED, new byte[0], TIMEOUT),
+            return Integer.valueOf(new String(nodes.client(node.address()).call("GET", SUPPORTED_LEVEL_PATH, new byte[0], TIMEOUT),
                     StandardCharsets.US_ASCII));
         } catch (IOException e) {
             // A release of format 23 does not have this path.

@@ -20,11 +20,11 @@ class InvitationsTest {
     private final Invitations invitations = new Invitations(() -> now);
 
     private static Invitation fresh() {
-        return Invitation.fresh(new NodeAddress("10.0.0.1", 9322), new byte[16], new SecureRandom());
+        return Invitation.generate(new NodeAddress("10.0.0.1", 9322), new byte[16], new SecureRandom());
     }
 
     private void assertRefused(byte[] secret) {
-        assertThatThrownBy(() -> invitations.replaced(secret, FROM)).isInstanceOf(RefusedCall.class)
+        assertThatThrownBy(() -> invitations.replacedMember(secret, FROM)).isInstanceOf(RefusedCall.class)
                 .hasMessageContaining("spillway node invite");
     }
 
@@ -37,8 +37,8 @@ class InvitationsTest {
         assertRefused(new byte[0]);
         NodeId node = new NodeId(UUID.randomUUID());
         invitations.claim(Invitation.parse(invitation.toString()).secret(), node, FROM);
-        assertThat(invitations.replaced(invitation.secret(), FROM)).as("the answer was lost").isEqualTo("the lost one");
-        assertThatThrownBy(() -> invitations.claim(invitation.secret(), node, FROM.log()))
+        assertThat(invitations.replacedMember(invitation.secret(), FROM)).as("the answer was lost").isEqualTo("the lost one");
+        assertThatThrownBy(() -> invitations.claim(invitation.secret(), node, FROM.raftAddress()))
                 .isInstanceOf(RefusedCall.class);
         invitations.confirm(node);
         assertRefused(invitation.secret());

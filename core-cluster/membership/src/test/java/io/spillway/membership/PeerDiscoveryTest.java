@@ -17,7 +17,7 @@ import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCertificates;
 import io.spillway.cluster.link.NodeServer;
 import io.spillway.cluster.link.RefusedCall;
-import io.spillway.membership.PeerDiscovery.Disks;
+import io.spillway.membership.PeerDiscovery.DiskContents;
 import io.spillway.membership.PeerProtocol.Reply;
 import io.spillway.membership.PeerProtocol.Request;
 import io.spillway.membership.PeerProtocol.State;
@@ -44,7 +44,7 @@ class PeerDiscoveryTest {
 
     @BeforeAll
     static void sign(@TempDir Path folder) throws IOException {
-        certificates = NodeCertificates.found(folder.resolve("node.p12"), new ClusterId(UUID.randomUUID()),
+        certificates = NodeCertificates.createForNewCluster(folder.resolve("node.p12"), new ClusterId(UUID.randomUUID()),
                 new NodeId(UUID.randomUUID()), "127.0.0.1");
     }
 
@@ -81,7 +81,7 @@ class PeerDiscoveryTest {
             case 2 -> new Reply(State.MEMBER, "not the leader");
             default -> new Reply(State.INVITED, "token");
         })) {
-            assertThat(discovery.discover(first, Disks.EMPTY)).contains("token");
+            assertThat(discovery.discover(first, DiskContents.EMPTY)).contains("token");
         }
     }
 
@@ -89,14 +89,14 @@ class PeerDiscoveryTest {
     void aNewPeerAgreesOnlyToItsOwnListAndSecret() throws Exception {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<?> waiting = threads
-                    .submit(() -> new PeerDiscovery(List.of(first, second), SECRET).discover(second, Disks.EMPTY));
+                    .submit(() -> new PeerDiscovery(List.of(first, second), SECRET).discover(second, DiskContents.EMPTY));
             try {
-                assertThat(discovery.discover(first, Disks.EMPTY)).isEmpty();
+                assertThat(discovery.discover(first, DiskContents.EMPTY)).isEmpty();
                 Request reordered = new Request(first, second, List.of(second, first));
                 assertThatThrownBy(() -> PROTOCOL.ask(reordered)).hasMessageContaining("same list");
                 assertThatThrownBy(() -> new PeerProtocol(new ClusterSecret(TEXT + "x")).ask(reordered))
                         .hasMessageContaining("different cluster secret");
-                assertThatThrownBy(() -> discovery.discover(first, Disks.VOLUMES_ONLY))
+                assertThatThrownBy(() -> discovery.discover(first, DiskContents.VOLUMES_ONLY))
                         .hasMessageContaining("earlier node");
                 assertThat(waiting).isNotDone();
             } finally {
@@ -107,10 +107,10 @@ class PeerDiscoveryTest {
 
     @Test
     void aStandaloneNodeNeverJoins() throws Exception {
-        assertThatThrownBy(() -> discovery.discover(second, Disks.STANDALONE))
+        assertThatThrownBy(() -> discovery.discover(second, DiskContents.STANDALONE))
                 .hasMessageContaining("first in cluster.peers");
         try (NodeServer _ = secondPeer(_ -> new Reply(State.INVITED, "token"))) {
-            assertThatThrownBy(() -> discovery.discover(first, Disks.STANDALONE))
+            assertThatThrownBy(() -> discovery.discover(first, DiskContents.STANDALONE))
                     .hasMessageContaining("already have a cluster");
         }
     }

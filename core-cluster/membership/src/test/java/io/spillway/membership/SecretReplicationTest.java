@@ -44,8 +44,8 @@ class SecretReplicationTest {
     void aKeyOutlivesANodeThatWasAwayWhenItWasMade() throws IOException {
         write(here, KEY, "secret", 2);
 
-        assertThat(own.merge(others.read())).as("nothing is newer there").isFalse();
-        assertThat(others.merge(own.read())).isTrue();
+        assertThat(own.merge(others.encodeFiles())).as("nothing is newer there").isFalse();
+        assertThat(others.merge(own.encodeFiles())).isTrue();
 
         assertThat(here.resolve(KEY)).hasContent("secret");
         assertThat(there.resolve(KEY)).hasContent("secret");
@@ -56,8 +56,8 @@ class SecretReplicationTest {
         write(here, KEY, "secret", 2);
         write(there, MARK, "", 3);
 
-        assertThat(others.merge(own.read())).isFalse();
-        assertThat(own.merge(others.read())).isTrue();
+        assertThat(others.merge(own.encodeFiles())).isFalse();
+        assertThat(own.merge(others.encodeFiles())).isTrue();
 
         assertThat(here.resolve(KEY)).doesNotExist();
         assertThat(there.resolve(KEY)).doesNotExist();
@@ -68,12 +68,12 @@ class SecretReplicationTest {
     void theNewerOneOfTwoFilesStays() throws IOException {
         write(here, "credentials", "second", 2);
 
-        assertThat(own.merge(others.read())).isFalse();
-        assertThat(others.merge(own.read())).isTrue();
+        assertThat(own.merge(others.encodeFiles())).isFalse();
+        assertThat(others.merge(own.encodeFiles())).isTrue();
 
         assertThat(here.resolve("credentials")).hasContent("second");
         assertThat(there.resolve("credentials")).hasContent("second");
-        assertThat(own.read()).as("both are the same to the byte").isEqualTo(others.read());
+        assertThat(own.encodeFiles()).as("both are the same to the byte").isEqualTo(others.encodeFiles());
     }
 
     /** Each letter stands for a key. */
@@ -86,18 +86,18 @@ class SecretReplicationTest {
         writeKeys(here, "NF", 2);
         writeKeys(there, "F", 3);
 
-        assertThat(own.merge(others.read())).as("N may seal something already").isFalse();
+        assertThat(own.merge(others.encodeFiles())).as("N may seal something already").isFalse();
         writeKeys(here, "FN", 2);
         writeKeys(there, "NF", 3);
-        assertThat(own.merge(others.read())).isTrue();
+        assertThat(own.merge(others.encodeFiles())).isTrue();
         writeKeys(there, "N", 4);
-        assertThat(own.merge(others.read())).isTrue();
-        assertThat(own.isSame(others.read())).isTrue();
+        assertThat(own.merge(others.encodeFiles())).isTrue();
+        assertThat(own.isSame(others.encodeFiles())).isTrue();
 
         writeKeys(here, "F", 2);
-        assertThat(own.merge(others.read())).isFalse();
-        assertThat(own.isSame(others.read())).isFalse();
-        assertThat(own.catchUp(others.read())).as("for a node that has missed the renewal").isTrue();
-        assertThat(own.isSame(others.read())).isTrue();
+        assertThat(own.merge(others.encodeFiles())).isFalse();
+        assertThat(own.isSame(others.encodeFiles())).isFalse();
+        assertThat(own.catchUp(others.encodeFiles())).as("for a node that has missed the renewal").isTrue();
+        assertThat(own.isSame(others.encodeFiles())).isTrue();
     }
 }

@@ -56,11 +56,11 @@ public class AlertPages {
     @Post
     HttpResponse<String> add(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Map<String, Object> channel = new HashMap<>(Visit.given(form, "name", "url", "from", "to", "user", "password"));
+        Map<String, Object> channel = new HashMap<>(Visit.nonBlankFields(form, "name", "url", "from", "to", "user", "password"));
         channel.putIfAbsent("url", form.get("scheme") + "://" + form.getOrDefault("server", "").strip());
         channel.put("inside", form.containsKey("inside"));
         PageAccess.visit(request).execute(AlertCalls.add(channel));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/{name}/test")
@@ -75,6 +75,6 @@ public class AlertPages {
     HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(AlertCalls.remove(name));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 }

@@ -66,20 +66,20 @@ public class NodePages {
         } else {
             visit.execute(ClusterCalls.mark(id, mark));
         }
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/jobs/{job}/{order}")
     HttpResponse<String> order(HttpRequest<?> request, @PathVariable String job, @PathVariable String order)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(ClusterCalls.configureJob(job, order.equals("pause")));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/invite")
     HttpResponse<String> invite(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        String token = PageAccess.visit(request).call(ClusterCalls.invite(Visit.given(form, "address", "replaces")))
+        String token = PageAccess.visit(request).call(ClusterCalls.invite(Visit.nonBlankFields(form, "address", "replaces")))
                 .token();
         return Visit.show(out -> JteinvitationGenerated.render(out, null, "Run this on the new machine.",
                 "spillway serve --join " + token));
@@ -89,26 +89,26 @@ public class NodePages {
     HttpResponse<String> remove(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(ClusterCalls.removeNode(form.getOrDefault("node", "")));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/rebalance")
     HttpResponse<String> rebalance(HttpRequest<?> request) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(ClusterCalls.rebalance());
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/move")
     HttpResponse<String> move(HttpRequest<?> request, @Body("bucket") String bucket, @Body("group") int group)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(ClusterCalls.moveBucket(bucket.strip(), group));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/upgrade")
     HttpResponse<String> finishUpgrade(HttpRequest<?> request) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(ClusterCalls.finishUpgrade());
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     /** The view model of the Nodes page. */

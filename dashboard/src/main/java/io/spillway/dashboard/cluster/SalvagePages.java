@@ -41,14 +41,14 @@ public class SalvagePages {
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(
                 SalvageCalls.start(bucket(form), form.getOrDefault("into", "").strip(), form.containsKey("force")));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/discard")
     HttpResponse<String> discard(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(SalvageCalls.discard(bucket(form), form.containsKey("force")));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     private static String bucket(Map<String, String> form) throws RefusedException {

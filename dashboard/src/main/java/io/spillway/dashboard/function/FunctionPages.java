@@ -58,18 +58,18 @@ public class FunctionPages {
     HttpResponse<String> upload(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         return HttpResponse.ok(
-                PageAccess.visit(request).call(FunctionCalls.upload(Visit.given(form, "account", "module"))).part());
+                PageAccess.visit(request).call(FunctionCalls.upload(Visit.nonBlankFields(form, "account", "module"))).part());
     }
 
     @Post
     HttpResponse<String> deploy(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         Map<String, Object> fields = new HashMap<>(
-                Visit.given(form, "name", "account", "memory", "timeout", "retries"));
+                Visit.nonBlankFields(form, "name", "account", "memory", "timeout", "retries"));
         // Only the form of an existing function shows its values, so only there does an empty field clear one.
         Map<String, String> given = form.containsKey("existing")
                 ? form
-                : Visit.given(form, "parts", "on", "hosts", "filter", "role");
+                : Visit.nonBlankFields(form, "parts", "on", "hosts", "filter", "role");
         given.forEach((field, value) -> {
             if (Set.of("parts", "on", "hosts").contains(field)) {
                 fields.put(field, value.lines().map(String::strip).toList());
@@ -79,7 +79,7 @@ public class FunctionPages {
         });
         fields.put("environment", pairs(form.getOrDefault("environment", "")));
         PageAccess.visit(request).execute(FunctionCalls.deploy(fields));
-        return Visit.go("/functions/" + fields.getOrDefault("account", "default") + "/" + fields.get("name"));
+        return Visit.redirectTo("/functions/" + fields.getOrDefault("account", "default") + "/" + fields.get("name"));
     }
 
     @Get("/{account}/{name}")
@@ -101,7 +101,7 @@ public class FunctionPages {
     @Post("/{account}/{name}/test")
     HttpResponse<String> test(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
-        Map<String, Object> fields = new HashMap<>(Visit.given(form, "object"));
+        Map<String, Object> fields = new HashMap<>(Visit.nonBlankFields(form, "object"));
         fields.putAll(Map.of("account", account, "parameters", pairs(form.getOrDefault("parameters", ""))));
         FunctionDryRun run = PageAccess.visit(request).call(FunctionCalls.test(name, fields));
         return Visit.show(out -> JtedryRunGenerated.render(out, null, run));
@@ -110,25 +110,25 @@ public class FunctionPages {
     @Post("/{account}/{name}/rollback")
     HttpResponse<String> rollBack(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
-        Map<String, String> fields = Visit.given(form, "version");
+        Map<String, String> fields = Visit.nonBlankFields(form, "version");
         fields.put("account", account);
         PageAccess.visit(request).execute(FunctionCalls.rollBack(name, fields));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/{account}/{name}/remove")
     HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String account, @PathVariable String name)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(FunctionCalls.remove(name, Map.of("account", account)));
-        return Visit.go("/functions");
+        return Visit.redirectTo("/functions");
     }
 
     @Post("/quota")
     HttpResponse<String> setQuota(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request)
-                .execute(FunctionCalls.setQuota(Visit.given(form, "account", "functions", "modules", "runTime")));
-        return Visit.again();
+                .execute(FunctionCalls.setQuota(Visit.nonBlankFields(form, "account", "functions", "modules", "runTime")));
+        return Visit.reloadPage();
     }
 
     public static String time(double millis) {

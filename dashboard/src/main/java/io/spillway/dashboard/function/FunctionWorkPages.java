@@ -53,37 +53,37 @@ public class FunctionWorkPages {
     @Post("/batches")
     HttpResponse<String> plan(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
-        Map<String, String> fields = Visit.given(form, "path", "filter");
+        Map<String, String> fields = Visit.nonBlankFields(form, "path", "filter");
         fields.put("account", account);
         PageAccess.visit(request).execute(FunctionTriggerCalls.plan(name, fields));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/batches/{id}/start")
     HttpResponse<String> start(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
             @PathVariable String id) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(FunctionTriggerCalls.start(name, id, Map.of("account", account)));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/batches/{id}/cancel")
     HttpResponse<String> cancel(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
             @PathVariable String id) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(FunctionTriggerCalls.cancel(name, id, Map.of("account", account)));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/dead-letters/{id}/retry")
     HttpResponse<String> retry(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
             @PathVariable String id) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(FunctionTriggerCalls.retry(name, Map.of("account", account, "id", id)));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/dead-letters/{id}/drop")
     HttpResponse<String> drop(HttpRequest<?> request, @PathVariable String account, @PathVariable String name,
             @PathVariable String id) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(FunctionTriggerCalls.drop(name, Map.of("account", account, "id", id)));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 }

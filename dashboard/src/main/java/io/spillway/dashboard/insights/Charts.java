@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record Charts(InsightsAnswer answer, String bucket, boolean byObjects, Places places) {
 
     /** This minimum width, in percent, keeps a small segment visible. */
-    private static final double THINNEST = 0.8;
+    private static final double MIN_WIDTH_PERCENT = 0.8;
 
     public record Segment(@Nullable String target, String x, String width) {}
 
@@ -67,7 +67,7 @@ public record Charts(InsightsAnswer answer, String bucket, boolean byObjects, Pl
         List<Segment> segments = new ArrayList<>();
         double x = 0;
         for (InsightShare share : bar.places()) {
-            double width = Math.max(THINNEST,
+            double width = Math.max(MIN_WIDTH_PERCENT,
                     100.0 * (byObjects ? share.objects() : share.bytes()) / Math.max(1, longest));
             segments.add(new Segment(share.target(), percent(Math.min(x, 100 - width)), percent(width)));
             x += width;

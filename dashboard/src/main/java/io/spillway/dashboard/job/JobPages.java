@@ -38,6 +38,6 @@ public class JobPages {
     HttpResponse<String> control(HttpRequest<?> request, @PathVariable String job, @PathVariable String action)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(JobCalls.control(job, action));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 }

@@ -65,11 +65,11 @@ public class BucketPages {
         }
         Visit visit = PageAccess.visit(request);
         S3Answer.S3Endpoint endpoint = visit.call(S3Calls.endpoint(""));
-        BucketList list = visit.isTenant() ? own(visit, endpoint) : all(visit, endpoint, after);
+        BucketList list = visit.isTenant() ? listTenantBuckets(visit, endpoint) : listAllBuckets(visit, endpoint, after);
         return Visit.show(out -> JtebucketsGenerated.render(out, null, visit, list));
     }
 
-    private static BucketList all(Visit visit, S3Answer.S3Endpoint endpoint, @Nullable String after)
+    private static BucketList listAllBuckets(Visit visit, S3Answer.S3Endpoint endpoint, @Nullable String after)
             throws UnreachableException, RefusedException {
         BucketsAnswer page = visit.call(ObjectCalls.buckets(after == null ? Map.of() : Map.of("after", after)));
         Map<String, UsageAnswer> usage = new HashMap<>();
@@ -81,7 +81,7 @@ public class BucketPages {
                 "");
     }
 
-    private static BucketList own(Visit visit, S3Answer.S3Endpoint endpoint)
+    private static BucketList listTenantBuckets(Visit visit, S3Answer.S3Endpoint endpoint)
             throws UnreachableException, RefusedException {
         try {
             return new BucketList(visit.call(S3Calls.read("", "")).texts("Name").stream()
@@ -106,7 +106,7 @@ public class BucketPages {
         }
         visit.execute(S3Calls
                 .send(Map.of("method", "PUT", "bucket", bucket, "account", form.getOrDefault("account", ""), "headers",
-                        Visit.given(form, "x-spillway-storage-policy", "x-amz-bucket-object-lock-enabled"))));
+                        Visit.nonBlankFields(form, "x-spillway-storage-policy", "x-amz-bucket-object-lock-enabled"))));
         if (form.containsKey("versioning")) {
             try {
                 visit.execute(S3Calls.send("PUT", bucket, "", "versioning", BucketDocuments.versioning("Enabled")));
@@ -115,7 +115,7 @@ public class BucketPages {
                         e.status());
             }
         }
-        return Visit.go("/objects/" + encode(bucket));
+        return Visit.redirectTo("/objects/" + encode(bucket));
     }
 
     /** S3 reports success when an owner creates its bucket again. */
@@ -133,6 +133,6 @@ public class BucketPages {
     HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(S3Calls.send("DELETE", bucket, "", "", ""));
-        return Visit.go("/objects");
+        return Visit.redirectTo("/objects");
     }
 }

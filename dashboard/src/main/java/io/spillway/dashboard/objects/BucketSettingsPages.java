@@ -139,7 +139,7 @@ public class BucketSettingsPages {
             throw new RefusedException("S3 does not allow removing this setting.", 400);
         }
         visit.execute(S3Calls.send(document.isEmpty() ? "DELETE" : "PUT", bucket, "", kind, document));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     /** Never resumes an ended replication, because the secondary would delete objects of which it may hold the only copy. */
@@ -154,13 +154,13 @@ public class BucketSettingsPages {
                             + bucket,
                     409);
         }
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/replication/stop")
     HttpResponse<String> stopReplication(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(SiteCalls.endReplication(List.of(bucket)));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 }

@@ -39,7 +39,7 @@ public class ChangePages {
             throws UnreachableException, RefusedException {
         ObjectLink object = ObjectLink.of(request, bucket);
         object.delete(PageAccess.visit(request));
-        return Visit.go(object.folder().link());
+        return Visit.redirectTo(object.folder().link());
     }
 
     /** Removes the current delete marker. It is looked up again, because an object may have reused the version ID "null". */
@@ -54,7 +54,7 @@ public class ChangePages {
                 object.at(latest.version()).matching(latest.etag()).delete(visit);
             }
         }
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     /** Copies a version over the current one, which keeps the history. */
@@ -65,7 +65,7 @@ public class ChangePages {
         ObjectLink object = ObjectLink.of(request, bucket);
         PageAccess.visit(request).execute(S3Calls.send(Map.of("method", "PUT", "bucket", bucket, "key", object.key(),
                 "headers", Map.of("x-amz-copy-source", bucket + "/" + encode(object.key()) + "?" + object.s3Query()))));
-        return Visit.go(object.at("").to("object"));
+        return Visit.redirectTo(object.at("").to("object"));
     }
 
     @Post("/selection/delete")
@@ -100,7 +100,7 @@ public class ChangePages {
                     + (deleted > 0 ? ". At least " + Words.count(deleted) + " had been deleted by then" : "")
                     + ". Reload the page to see what is left.", e.status());
         }
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/selection/quote")
@@ -116,7 +116,7 @@ public class ChangePages {
             throws UnreachableException, RefusedException {
         new SelectionRecall(PageAccess.visit(request), selected(bucket, form, "object-"),
                 selected(bucket, form, "folder-")).start();
-        return Visit.go("/work");
+        return Visit.redirectTo("/work");
     }
 
     static List<ObjectLink> selected(String bucket, Map<String, String> form, String kind)

@@ -118,7 +118,7 @@ public class ContentPages {
     HttpResponse<String> revoke(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String id)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(S3Calls.revoke(id));
-        return Visit.go("/objects/" + encode(bucket) + "/links");
+        return Visit.redirectTo("/objects/" + encode(bucket) + "/links");
     }
 
     /** The steps of upload.js. Returns a URL, an upload ID, an ETag or nothing. */
@@ -132,7 +132,7 @@ public class ContentPages {
         String result = switch (step) {
             case "whole" -> presign(request, "PUT", object, CROSS_ORIGIN, URL_SECONDS).url();
             case "start" -> visit.call(S3Calls.send(Map.of("method", "POST", "bucket", bucket, "key", object.key(),
-                    "query", "uploads", "headers", Visit.given(form, "content-type")))).text("UploadId");
+                    "query", "uploads", "headers", Visit.nonBlankFields(form, "content-type")))).text("UploadId");
             case "part" -> presign(request, "PUT", object,
                     upload + "&partNumber=" + encode(form.getOrDefault("part", "")) + CROSS_ORIGIN, URL_SECONDS).url();
             case "complete" -> visit.call(S3Calls.send("POST", bucket, object.key(), upload,

@@ -48,7 +48,7 @@ public class ExpiredPages {
     HttpResponse<String> restore(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         String key = form.getOrDefault("key", "");
-        Map<String, String> wanted = new HashMap<>(Visit.given(form, "version"));
+        Map<String, String> wanted = new HashMap<>(Visit.nonBlankFields(form, "version"));
         // A key may begin or end with a space.
         wanted.put("key", key);
         BroughtBack back = PageAccess.visit(request).call(ObjectCalls.restoreExpired(bucket, wanted));
@@ -59,7 +59,7 @@ public class ExpiredPages {
             throw new RefusedException("The data of " + key + " was lost with a former node. Upload the object again.",
                     409);
         }
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     /** Approves the deletions that the brake has blocked. */
@@ -67,7 +67,7 @@ public class ExpiredPages {
     HttpResponse<String> allow(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(ObjectCalls.allowExpiry(bucket));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     /** One page of a bucket's expired objects. */

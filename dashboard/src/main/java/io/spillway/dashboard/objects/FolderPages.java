@@ -44,8 +44,8 @@ import static io.spillway.admin.AdminClient.encode;
 @Produces(Visit.HTML)
 @Consumes(MediaType.APPLICATION_FORM_URLENCODED)
 public class FolderPages {
-    static final int PAGE = 100;
-    private static final int EXPORT_PAGE = 1000;
+    static final int PAGE_SIZE = 100;
+    private static final int EXPORT_PAGE_SIZE = 1000;
 
     /**
      * The rows of a page.
@@ -94,7 +94,7 @@ public class FolderPages {
             throws UnreachableException, RefusedException {
         Places places = visit.isTenant() ? new Places(List.of()) : Places.of(visit);
         try {
-            return new Listing(folder, visit.call(folder.listing(PAGE, sizes)), places, "");
+            return new Listing(folder, visit.call(folder.listing(PAGE_SIZE, sizes)), places, "");
         } catch (RefusedException e) {
             if (e.status() != HttpStatus.FORBIDDEN.getCode()) {
                 throw e;
@@ -113,7 +113,7 @@ public class FolderPages {
         }
         String prefix = Folder.of(request, bucket).directory() + name + (name.endsWith("/") ? "" : "/");
         PageAccess.visit(request).execute(S3Calls.send("PUT", bucket, prefix, "", ""));
-        return Visit.go(Folder.at(bucket, prefix).link());
+        return Visit.redirectTo(Folder.at(bucket, prefix).link());
     }
 
     /** Streams all current objects under the prefix that match the search. A failure aborts the download. */
@@ -123,19 +123,19 @@ public class FolderPages {
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
         Folder all = Folder.of(request, bucket).as("name");
-        Flux<byte[]> csv = Flux.just(visit.call(all.listing(EXPORT_PAGE)))
+        Flux<byte[]> csv = Flux.just(visit.call(all.listing(EXPORT_PAGE_SIZE)))
                 .expand(page -> page.cursor().isEmpty()
                         ? Mono.empty()
-                        : Mono.fromCallable(() -> visit.call(all.after(page.cursor()).listing(EXPORT_PAGE)))
+                        : Mono.fromCallable(() -> visit.call(all.after(page.cursor()).listing(EXPORT_PAGE_SIZE)))
                                 .subscribeOn(Schedulers.boundedElastic()))
-                .map(page -> page.objects().stream().map(FolderPages::line).collect(Collectors.joining()))
+                .map(page -> page.objects().stream().map(FolderPages::csvRow).collect(Collectors.joining()))
                 .startWith("key,size,last_modified,storage_class\r\n")
                 .map(text -> text.getBytes(StandardCharsets.UTF_8));
         return HttpResponse.ok(csv).contentType("text/csv;charset=utf-8").header("Content-Disposition",
                 "attachment; filename=" + encode(bucket) + ".csv");
     }
 
-    private static String line(FolderAnswer.FolderEntry object) {
+    private static String csvRow(FolderAnswer.FolderEntry object) {
         // A spreadsheet would evaluate a key that begins like a formula.
         String key = "=+-@\t\r".indexOf(object.key().charAt(0)) < 0 ? object.key() : "'" + object.key();
         return "\"" + key.replace("\"", "\"\"") + "\"," + object.size() + "," + object.modified() + ","

@@ -132,7 +132,7 @@ public class ObjectPages {
         if (answer.busy() > 0) {
             throw new RefusedException("Another move of this object is in progress. Try again when it has finished.", 409);
         }
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     private static String link(String bucket, String key, String version) {
@@ -170,14 +170,14 @@ public class ObjectPages {
         }
 
         /** Where its metachunks are: targets, or pairs of them. */
-        private List<String> pointers() {
+        private List<String> remoteLocations() {
             return placement.metachunks().stream().map(PlacementAnswer.Metachunk::remote)
                     .flatMap(Stream::ofNullable).map(PlacementAnswer.Remote::target).distinct().toList();
         }
 
         /** Returns the targets that hold the object's data, including both mirrors of a pair. */
         public List<String> targets() {
-            return pointers().stream().flatMap(pointer -> Places.members(pointer).stream()).distinct().toList();
+            return remoteLocations().stream().flatMap(pointer -> Places.members(pointer).stream()).distinct().toList();
         }
 
         public boolean isHere() {
@@ -188,7 +188,7 @@ public class ObjectPages {
         public Band band() {
             long here = placement.metachunks().stream().filter(Explained::isHere)
                     .mapToLong(PlacementAnswer.Metachunk::length).sum();
-            Stream<Part> there = pointers().stream().map(target -> new Part(target, placement.metachunks().stream()
+            Stream<Part> there = remoteLocations().stream().map(target -> new Part(target, placement.metachunks().stream()
                     .filter(slice -> !isHere(slice) && slice.remote() != null && slice.remote().target().equals(target))
                     .mapToLong(PlacementAnswer.Metachunk::length).sum()));
             return places.band(Stream.concat(Stream.of(new Part(null, here)), there)
@@ -210,7 +210,7 @@ public class ObjectPages {
                         + (isHere() ? " Its data is still on local volumes." : "");
             }
             // One target of a pair is enough.
-            Optional<String> trouble = pointers().stream().map(Places::members).filter(troubles.keySet()::containsAll)
+            Optional<String> trouble = remoteLocations().stream().map(Places::members).filter(troubles.keySet()::containsAll)
                     .map(List::getFirst).findFirst();
             if (trouble.isPresent() && !isHere()) {
                 return "Its data is in " + there + " only, and cannot be read now: " + trouble.get() + " is "

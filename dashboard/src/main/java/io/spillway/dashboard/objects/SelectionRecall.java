@@ -20,7 +20,7 @@ import io.spillway.dashboard.Words;
 import org.jspecify.annotations.Nullable;
 /** Prices and starts the recall of selected objects and folders. Each folder becomes a recall job. */
 public record SelectionRecall(Visit visit, List<ObjectLink> objects, List<ObjectLink> folders) {
-    private static final Duration POLL = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     /** Two minutes; a longer count belongs on the command line. */
     private static final int MAX_POLLS = 600;
 
@@ -133,7 +133,7 @@ public record SelectionRecall(Visit visit, List<ObjectLink> objects, List<Object
                         "Counting the objects takes too long; use the command spillway object recall.", 503);
             }
             try {
-                Thread.sleep(POLL);
+                Thread.sleep(POLL_INTERVAL);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new UnreachableException("this node is stopping; try again later", e);

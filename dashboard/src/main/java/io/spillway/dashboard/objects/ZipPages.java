@@ -49,7 +49,7 @@ public class ZipPages {
         }
         String ticket = UUID.randomUUID().toString();
         waiting.put(ticket, S3Calls.archive(bucket, Folder.of(request, bucket).directory(), keys, folders));
-        return Visit.go("/objects/" + AdminClient.encode(bucket) + "/zip/" + ticket);
+        return Visit.redirectTo("/objects/" + AdminClient.encode(bucket) + "/zip/" + ticket);
     }
 
     @Get(value = "/{ticket}", headRoute = false)
@@ -66,7 +66,7 @@ public class ZipPages {
 
     private static List<String> names(String bucket, Map<String, String> form, String kind) throws RefusedException {
         List<String> names = ChangePages.selected(bucket, form, kind).stream().map(ObjectLink::key).toList();
-        if (names.size() > FolderPages.PAGE || names.stream().anyMatch(name -> name.length() > 1024)) {
+        if (names.size() > FolderPages.PAGE_SIZE || names.stream().anyMatch(name -> name.length() > 1024)) {
             throw new RefusedException("The selection is malformed; reload the page.", 400);
         }
         return names;

@@ -135,19 +135,19 @@ public class EditorPage {
     HttpResponse<String> bill(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        forget(visit, PolicyCalls::discardSimulation, form.getOrDefault("bill", ""));
+        discardPrevious(visit, PolicyCalls::discardSimulation, form.getOrDefault("bill", ""));
         double readRate = Optional.ofNullable(form.get("readRate")).filter(rate -> rate.matches("\\d\\.\\d+(E-\\d+)?"))
                 .map(Double::valueOf).orElse(0.0);
-        return ofAText(() -> show(visit,
+        return showingValidationErrors(() -> show(visit,
                 visit.call(PolicyCalls.startSimulation(Map.of("text", text(form), "readRate", readRate)))));
     }
 
-    private interface Answer {
+    private interface PageAction {
         HttpResponse<String> get() throws UnreachableException, RefusedException;
     }
 
     /** Shows a 400 as an ordinary message: the text may have changed since validation, and will be checked again. */
-    private static HttpResponse<String> ofAText(Answer answer) throws UnreachableException, RefusedException {
+    private static HttpResponse<String> showingValidationErrors(PageAction answer) throws UnreachableException, RefusedException {
         try {
             return answer.get();
         } catch (RefusedException e) {
@@ -171,7 +171,7 @@ public class EditorPage {
         return Visit.show(out -> JtebillGenerated.render(out, null, visit, forecast));
     }
 
-    private static void forget(Visit visit, Function<String, Call<Void>> discard, String id)
+    private static void discardPrevious(Visit visit, Function<String, Call<Void>> discard, String id)
             throws UnreachableException, RefusedException {
         if (id.matches("[0-9a-f-]{36}")) {
             visit.execute(discard.apply(id));
@@ -183,8 +183,8 @@ public class EditorPage {
     HttpResponse<String> plan(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         Visit visit = PageAccess.visit(request);
-        forget(visit, PolicyCalls::discardPlan, form.getOrDefault("plan", ""));
-        return ofAText(() -> {
+        discardPrevious(visit, PolicyCalls::discardPlan, form.getOrDefault("plan", ""));
+        return showingValidationErrors(() -> {
             PlanAnswer plan = visit.call(PolicyCalls.startPlan(text(form)));
             return Visit.show(out -> JteplanGenerated.render(out, null, visit, plan, ""));
         });
@@ -217,7 +217,7 @@ public class EditorPage {
             seen.put("confirmRetention", true);
         }
         PlanAnswer plan = PageAccess.visit(request).call(PolicyCalls.applyPlan(id, seen));
-        return Visit.go(plan.next() == null ? "/policies" : "/policies/" + plan.policy());
+        return Visit.redirectTo(plan.next() == null ? "/policies" : "/policies/" + plan.policy());
     }
 
     /** Returns the policy text, with the browser's CRLF line endings normalized. */

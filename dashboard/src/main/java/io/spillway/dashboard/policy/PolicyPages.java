@@ -61,21 +61,21 @@ public class PolicyPages {
     HttpResponse<String> pause(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(PolicyCalls.pause(name));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/{name}/resume")
     HttpResponse<String> resume(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(PolicyCalls.resume(name));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/lifecycles/{bucket}/pause")
     HttpResponse<String> pauseLifecycle(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(PolicyCalls.pauseLifecycles(bucket));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/lifecycles/{bucket}/resume")
@@ -85,14 +85,14 @@ public class PolicyPages {
         if (!now.still().isEmpty()) {
             throw new RefusedException("its rules are still paused for " + String.join("; and for ", now.still()));
         }
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/{name}/run")
     HttpResponse<String> run(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(PolicyCalls.startRun(name));
-        return Visit.go("/work");
+        return Visit.redirectTo("/work");
     }
 
     /** Prices the recall of what later versions have moved, and this one would keep local. */
@@ -107,7 +107,7 @@ public class PolicyPages {
     HttpResponse<String> recall(HttpRequest<?> request, @PathVariable String name, @PathVariable long version)
             throws UnreachableException, RefusedException {
         SelectionRecall.start(PageAccess.visit(request), Map.of("policy", name, "rollbackTo", version));
-        return Visit.go("/work");
+        return Visit.redirectTo("/work");
     }
 
     /** Plans the removal of a policy, for the user to confirm. */

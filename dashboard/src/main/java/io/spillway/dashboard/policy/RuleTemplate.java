@@ -18,7 +18,7 @@ import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
 public record RuleTemplate(String name, String description, String condition, String action) {
 
     static final String TIER = "{ tier: TARGET }";
-    private static final String FULL = "pool.used > 0.80";
+    private static final String POOL_FULL_CONDITION = "pool.used > 0.80";
     private static final String HOLD = "{ hold: {} }";
     private static final String EXPIRE = "{ expire: {} }";
 
@@ -46,13 +46,13 @@ public record RuleTemplate(String name, String description, String condition, St
                     "object.versions > 5", EXPIRE),
             new RuleTemplate("keep disks under 80%",
                     "Moves the coldest objects of all buckets when the disks fill up, beside the buckets' own policies.",
-                    FULL, TIER),
+                    POOL_FULL_CONDITION, TIER),
             new RuleTemplate("protect",
                     "Copies every write to the target within a minute, and keeps 7 days of history.",
                     "", PROTECT));
 
     boolean freesSpace() {
-        return condition.equals(FULL);
+        return condition.equals(POOL_FULL_CONDITION);
     }
 
     public boolean deletes() {

@@ -76,7 +76,7 @@ public class ProtectionPages {
     HttpResponse<String> objects(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         Visit visit = visit(request, bucket);
-        var folder = new PastFolder(link(visit, bucket), moment(query(request, "asOf")), query(request, "prefix"));
+        var folder = new PastFolder(link(visit, bucket), parseTime(query(request, "asOf")), query(request, "prefix"));
         Map<String, String> wanted = new HashMap<>(Map.of("asOf", folder.asOf().toString(), "prefix", folder.prefix()));
         request.getParameters().getFirst("after").ifPresent(after -> wanted.put("after", after));
         try {
@@ -97,11 +97,11 @@ public class ProtectionPages {
             throws UnreachableException, RefusedException {
         Visit visit = visit(request, bucket);
         Map<String, String> wanted = new HashMap<>(
-                Map.of("bucket", bucket, "to", moment(query(request, "to")).toString()));
+                Map.of("bucket", bucket, "to", parseTime(query(request, "to")).toString()));
         for (String scope : List.of("key", "prefix")) {
             request.getParameters().getFirst(scope).ifPresent(value -> wanted.put(scope, value));
         }
-        return Visit.go(link(visit, bucket) + "/rollbacks/" + visit.call(ProtectionCalls.plan(wanted)).id());
+        return Visit.redirectTo(link(visit, bucket) + "/rollbacks/" + visit.call(ProtectionCalls.plan(wanted)).id());
     }
 
     @Get("/{bucket}/rollbacks/{id}")
@@ -116,29 +116,29 @@ public class ProtectionPages {
     HttpResponse<String> start(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String id)
             throws UnreachableException, RefusedException {
         visit(request, bucket).execute(ProtectionCalls.start(id));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/{bucket}/rollbacks/{id}/cancel")
     HttpResponse<String> cancel(HttpRequest<?> request, @PathVariable String bucket, @PathVariable String id)
             throws UnreachableException, RefusedException {
         Visit visit = visit(request, bucket);
-        return visit.call(ProtectionCalls.cancel(id)).undo() == null ? Visit.go(link(visit, bucket)) : Visit.again();
+        return visit.call(ProtectionCalls.cancel(id)).undo() == null ? Visit.redirectTo(link(visit, bucket)) : Visit.reloadPage();
     }
 
     @Post("/{bucket}/dismiss")
     HttpResponse<String> dismiss(HttpRequest<?> request, @PathVariable String bucket)
             throws UnreachableException, RefusedException {
         visit(request, bucket).execute(ProtectionCalls.dismissWave(bucket));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/{bucket}/purge")
     HttpResponse<String> purge(HttpRequest<?> request, @PathVariable String bucket, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         Visit visit = visit(request, bucket);
-        ProtectionAnswer left = visit.call(ProtectionCalls.purge(bucket, moment(form.getOrDefault("before", ""))));
-        return Visit.go(left.state().equals("deleted") ? "/protection" : link(visit, bucket));
+        ProtectionAnswer left = visit.call(ProtectionCalls.purge(bucket, parseTime(form.getOrDefault("before", ""))));
+        return Visit.redirectTo(left.state().equals("deleted") ? "/protection" : link(visit, bucket));
     }
 
     private static Visit visit(HttpRequest<?> request, String bucket) throws RefusedException {
@@ -154,7 +154,7 @@ public class ProtectionPages {
     }
 
     /** Links have instants; a time field has the time of the appliance's zone. */
-    private static Instant moment(String text) throws RefusedException {
+    private static Instant parseTime(String text) throws RefusedException {
         return TimeText.parse(text).orElseThrow(
                 () -> new RefusedException("\"" + text + "\" is not a time; write one like 2026-12-24T18:00",
                         HttpStatus.BAD_REQUEST.getCode()));

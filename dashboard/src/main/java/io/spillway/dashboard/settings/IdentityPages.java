@@ -59,21 +59,21 @@ public class IdentityPages {
     HttpResponse<String> revokeIdentity(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(AccessCalls.revokeIdentity(form.getOrDefault("arn", "")));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/iam/{account}/users")
     HttpResponse<String> createUser(HttpRequest<?> request, @PathVariable String account,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(IamCalls.createUser(account, form.getOrDefault("name", "")));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/iam/{account}/users/{user}/delete")
     HttpResponse<String> deleteUser(HttpRequest<?> request, @PathVariable String account, @PathVariable String user)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(IamCalls.deleteUser(account, user));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/iam/{account}/users/{user}/keys")
@@ -88,21 +88,21 @@ public class IdentityPages {
     HttpResponse<String> deleteKey(HttpRequest<?> request, @PathVariable String account, @PathVariable String user,
             @PathVariable String id) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(IamCalls.deleteKey(account, user, id));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/iam/{account}/users/{user}/attachments")
     HttpResponse<String> attach(HttpRequest<?> request, @PathVariable String account, @PathVariable String user,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(IamCalls.attach(account, user, form.getOrDefault("arn", "")));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/iam/{account}/users/{user}/detachments")
     HttpResponse<String> detach(HttpRequest<?> request, @PathVariable String account, @PathVariable String user,
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(IamCalls.detach(account, user, form.getOrDefault("arn", "")));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/iam/{account}/policies")
@@ -110,14 +110,14 @@ public class IdentityPages {
             @Body Map<String, String> form) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(
                 IamCalls.savePolicy(account, form.getOrDefault("name", ""), form.getOrDefault("document", "")));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/iam/{account}/policies/{name}/delete")
     HttpResponse<String> deletePolicy(HttpRequest<?> request, @PathVariable String account, @PathVariable String name)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(IamCalls.deletePolicy(account, name));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Get("/sso")

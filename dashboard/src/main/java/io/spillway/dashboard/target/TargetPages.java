@@ -103,7 +103,7 @@ public class TargetPages {
     HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String name)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(TargetCalls.remove(name, /* lost= */ false));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/{name}/take-over")
@@ -119,7 +119,7 @@ public class TargetPages {
     @Post("/detach")
     HttpResponse<String> detach(HttpRequest<?> request) throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(TargetCalls.detach());
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Get("/{name}/branches")

@@ -65,7 +65,7 @@ public class TargetSetupPages {
                     HttpStatus.CONFLICT.getCode());
         }
         Map<String, String> settings = new HashMap<>(
-                Visit.given(form, Stream.concat(provider(form).form().location().stream().map(TargetForm.Field::name),
+                Visit.nonBlankFields(form, Stream.concat(provider(form).form().location().stream().map(TargetForm.Field::name),
                         Stream.of("proxy", "ca")).toArray(String[]::new)));
         settings.put("encryption", form.containsKey("encryption") ? "on" : "off");
         TargetAnswer added = save(visit, name, settings, form);
@@ -91,7 +91,7 @@ public class TargetSetupPages {
     }
 
     private static Map<String, String> credentials(Map<String, String> form) throws RefusedException {
-        return Visit.given(form, provider(form).form().credentialNames().toArray(String[]::new));
+        return Visit.nonBlankFields(form, provider(form).form().credentialNames().toArray(String[]::new));
     }
 
     private static TargetProvider provider(Map<String, String> form) throws RefusedException {

@@ -85,60 +85,60 @@ public class TransferPages {
     @Post("/import")
     HttpResponse<String> planImport(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        Map<String, Object> wanted = wanted(form, "source", "bucket", "prefix", "endpoint", "region", "sourceCa");
-        wanted.put("credentials", Visit.given(form, "aws_access_key_id", "aws_secret_access_key"));
-        return go(PageAccess.visit(request).call(TransferCalls.planImport(wanted)));
+        Map<String, Object> wanted = requestFields(form, "source", "bucket", "prefix", "endpoint", "region", "sourceCa");
+        wanted.put("credentials", Visit.nonBlankFields(form, "aws_access_key_id", "aws_secret_access_key"));
+        return redirectToTransfer(PageAccess.visit(request).call(TransferCalls.planImport(wanted)));
     }
 
     @Post("/export")
     HttpResponse<String> planExport(HttpRequest<?> request, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        return go(PageAccess.visit(request).call(TransferCalls.planExport(wanted(form, "bucket", "prefix", "folder"))));
+        return redirectToTransfer(PageAccess.visit(request).call(TransferCalls.planExport(requestFields(form, "bucket", "prefix", "folder"))));
     }
 
     @Post("/{id}/resume")
     HttpResponse<String> resume(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(TransferCalls.resume(id));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/{id}/pause")
     HttpResponse<String> pause(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(TransferCalls.pause(id));
-        return Visit.again();
+        return Visit.reloadPage();
     }
 
     @Post("/{id}/cancel")
     HttpResponse<String> cancel(HttpRequest<?> request, @PathVariable String id)
             throws UnreachableException, RefusedException {
         PageAccess.visit(request).execute(TransferCalls.cancel(id));
-        return Visit.go("/transfers");
+        return Visit.redirectTo("/transfers");
     }
 
     @Post("/{id}/rate")
     HttpResponse<String> rate(HttpRequest<?> request, @PathVariable String id, @Body Map<String, String> form)
             throws UnreachableException, RefusedException {
-        return go(PageAccess.visit(request).call(TransferCalls.setRate(id, wanted(form))));
+        return redirectToTransfer(PageAccess.visit(request).call(TransferCalls.setRate(id, requestFields(form))));
     }
 
-    private static Map<String, Object> wanted(Map<String, String> form, String... names) throws RefusedException {
-        Map<String, Object> wanted = new HashMap<>(Visit.given(form, names));
-        Visit.given(form, "overwrite", "checksum", "allFolders", "opaqueEtags", "retainFromMtime").keySet()
+    private static Map<String, Object> requestFields(Map<String, String> form, String... names) throws RefusedException {
+        Map<String, Object> wanted = new HashMap<>(Visit.nonBlankFields(form, names));
+        Visit.nonBlankFields(form, "overwrite", "checksum", "allFolders", "opaqueEtags", "retainFromMtime").keySet()
                 .forEach(option -> wanted.put(option, true));
-        Visit.given(form, "exclude").forEach((name, patterns) -> wanted.put(name,
+        Visit.nonBlankFields(form, "exclude").forEach((name, patterns) -> wanted.put(name,
                 Stream.of(patterns.split(",", -1)).map(String::strip).filter(pattern -> !pattern.isEmpty()).toList()));
         try {
-            wanted.put("rate", DataSize.parse(Visit.given(form, "rate").getOrDefault("rate", "0")).bytes());
+            wanted.put("rate", DataSize.parse(Visit.nonBlankFields(form, "rate").getOrDefault("rate", "0")).bytes());
         } catch (IllegalArgumentException e) {
             throw new RefusedException("the rate limit cannot be read: " + e.getMessage(), BAD_REQUEST);
         }
         return wanted;
     }
 
-    private static HttpResponse<String> go(TransferAnswer job) {
-        return Visit.go("/transfers/" + job.transfer());
+    private static HttpResponse<String> redirectToTransfer(TransferAnswer job) {
+        return Visit.redirectTo("/transfers/" + job.transfer());
     }
 
     /** A transfer, with the names of its findings if the visitor may see them. */

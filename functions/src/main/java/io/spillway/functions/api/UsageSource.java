@@ -9,7 +9,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 /** Metered usage, for chargeback. */
 public interface UsageSource {
     /** The usage of all accounts in a month (UTC), so far. */
-    List<Line> of(YearMonth month) throws ObjectStoreException;
+    List<UsageEntry> of(YearMonth month) throws ObjectStoreException;
 
     /**
      * @param place {@code local}, a target's name, or empty in the line that counts the account's S3 requests
@@ -19,7 +19,7 @@ public interface UsageSource {
      * @param cost of those byte-months; empty if the place has no price
      * @param monthlyCost of keeping {@code bytes} for a month
      */
-    record Line(AccountName account, String place, String policy, long bytes, double byteMonths, long reads,
+    record UsageEntry(AccountName account, String place, String policy, long bytes, double byteMonths, long reads,
             long writes, long receivedBytes, long sentBytes, OptionalDouble cost, OptionalDouble monthlyCost,
             String currency) {}
 }

@@ -29,7 +29,7 @@ import io.spillway.line.BulkInput;
 /** Runs a function once without effects, as its trigger would. */
 public final class DryRuns {
     /** The output travels in one API response. */
-    private static final int KEPT_OUTPUT = 1 << 20;
+    private static final int MAX_OUTPUT_BYTES = 1 << 20;
 
     private final Invoker invoker;
     private final ObjectStore store;
@@ -120,7 +120,7 @@ public final class DryRuns {
 
         @Override
         public void write(byte[] source, int offset, int length) {
-            kept.write(source, offset, Math.min(length, KEPT_OUTPUT - kept.size()));
+            kept.write(source, offset, Math.min(length, MAX_OUTPUT_BYTES - kept.size()));
             bytes += length;
         }
     }

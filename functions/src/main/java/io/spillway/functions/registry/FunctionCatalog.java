@@ -86,7 +86,7 @@ public final class FunctionCatalog implements Deployments {
     }
 
     private boolean isFresh(Snapshot known) {
-        return known.records.stamp.equals(rows.stamp())
+        return known.records.stamp.equals(rows.changeStamp())
                 && (known.deployments.isEmpty() || known.bucketStamp.equals(rows.bucketStamp()));
     }
 
@@ -94,7 +94,7 @@ public final class FunctionCatalog implements Deployments {
         Snapshot old = snapshot;
         if (!isFresh(old)) {
             Object bucketStamp = rows.bucketStamp();
-            Records records = old.records.stamp.equals(rows.stamp()) ? old.records : load();
+            Records records = old.records.stamp.equals(rows.changeStamp()) ? old.records : load();
             Map<AccountName, List<ContainerName>> buckets = new HashMap<>();
             List<Deployment> deployments = records.functions.entrySet().stream()
                     .map(function -> function.getValue().deployment(function.getKey(),
@@ -109,7 +109,7 @@ public final class FunctionCatalog implements Deployments {
     }
 
     private Records load() {
-        Object stamp = rows.stamp();
+        Object stamp = rows.changeStamp();
         Map<FunctionId, FunctionVersion> functions = new LinkedHashMap<>();
         Map<AccountName, FunctionQuota> quotas = new HashMap<>();
         Set<FunctionId> seen = new HashSet<>();

@@ -48,9 +48,9 @@ public record FunctionSettings(List<String> on, String filter, String role, Map<
         for (String text : on) {
             triggers.add(switch (Triggers.parse(text, "")) {
                 case Trigger.Event(var event, var bucket, var prefix, _) ->
-                    new Trigger.Event(event, bucket.in(namespace), prefix, filter);
-                case Trigger.Get(var bucket, var prefix, _) -> new Trigger.Get(bucket.in(namespace), prefix, filter);
-                case Trigger.Put(var bucket, var prefix, _) -> new Trigger.Put(bucket.in(namespace), prefix, filter);
+                    new Trigger.Event(event, bucket.inNamespace(namespace), prefix, filter);
+                case Trigger.Get(var bucket, var prefix, _) -> new Trigger.Get(bucket.inNamespace(namespace), prefix, filter);
+                case Trigger.Put(var bucket, var prefix, _) -> new Trigger.Put(bucket.inNamespace(namespace), prefix, filter);
                 case Trigger.Schedule schedule -> schedule;
             });
         }

@@ -28,7 +28,7 @@ public final class ModuleUploads {
     }
 
     /** Joins the parts and the rest of the module. Each part can be used once. */
-    public byte[] take(AccountName account, List<String> ids, byte[] rest) throws FunctionException {
+    public byte[] assemble(AccountName account, List<String> ids, byte[] rest) throws FunctionException {
         List<byte[]> taken = new ArrayList<>();
         for (String id : ids) {
             taken.add(Optional.ofNullable(parts.asMap().remove(account + "/" + id))

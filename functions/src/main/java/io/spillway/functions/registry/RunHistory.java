@@ -88,7 +88,7 @@ public final class RunHistory {
         private Totals totals = Totals.NONE;
     }
 
-    /** @param nodes passes a query to {@link #report} on each node */
+    /** @param nodes passes a query to {@link #notifyObserver} on each node */
     public RunHistory(FunctionCatalog catalog, String node, Function<String, List<String>> nodes, InstantSource clock) {
         this.catalog = catalog;
         this.node = node;

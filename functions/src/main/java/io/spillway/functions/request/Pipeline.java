@@ -84,9 +84,9 @@ final class Pipeline {
             }
             return store.put(
                     new PutRequest(request.container(), request.key(), typed(request.attributes()), request.tags(),
-                            request.checksums(), request.storagePolicy(), request.condition(), request.lock()),
-                    new Accepted(Channels.newChannel(body.stream()), OptionalLong.of(body.size()), sent.isChecked(),
-                            sent.announced()));
+                            request.checksums(), request.storagePolicy(), request.condition(), request.changeLock()),
+                    new Accepted(Channels.newChannel(body.stream()), OptionalLong.of(body.size()), sent.hasChecksum(),
+                            sent.announcedAlgorithm()));
         } finally {
             body.close();
         }
@@ -98,7 +98,7 @@ final class Pipeline {
         if (sent.length().orElse(body.size()) != body.size()) {
             throw new ObjectStoreException.WrongLength(sent.length().getAsLong(), body.size());
         }
-        for (var expected : sent.expected().entrySet()) {
+        for (var expected : sent.expectedChecksums().entrySet()) {
             if (!Arrays.equals(expected.getValue(), body.checksum(expected.getKey()))) {
                 throw new ObjectStoreException.ChecksumMismatch(expected.getKey());
             }
@@ -146,15 +146,15 @@ final class Pipeline {
         return new ObjectAttributes(headers, attributes.metadata());
     }
 
-    private record Accepted(ReadableByteChannel bytes, OptionalLong length, boolean isChecked,
-            Optional<ChecksumAlgorithm> announced) implements ObjectSource {
+    private record Accepted(ReadableByteChannel bytes, OptionalLong length, boolean hasChecksum,
+            Optional<ChecksumAlgorithm> announcedAlgorithm) implements ObjectSource {
         @Override
         public int read(ByteBuffer target) throws IOException {
             return bytes.read(target);
         }
 
         @Override
-        public Map<ChecksumAlgorithm, byte[]> expected() {
+        public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
             return Map.of();
         }
     }

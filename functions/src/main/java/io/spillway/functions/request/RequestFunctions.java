@@ -70,7 +70,7 @@ public final class RequestFunctions implements ObjectFilters {
                 || !(context.principal() instanceof AccountPrincipal caller)) {
             return Optional.empty();
         }
-        boolean byFunction = caller.accessKeyId().startsWith(Origin.FUNCTION);
+        boolean byFunction = caller.accessKeyId().startsWith(Origin.FUNCTION_PREFIX);
         if (byFunction && caller.account().equals(route.owner)) {
             return Optional.empty();
         }

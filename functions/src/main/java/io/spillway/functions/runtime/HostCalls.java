@@ -118,7 +118,7 @@ final class HostCalls implements Scheduler.Host {
             }
             case HTTP_REQUEST -> {
                 // The request, the response and a copy of it.
-                lease.cover(3L * HttpCall.MAX_BODY);
+                lease.ensureReserved(3L * HttpCall.MAX_BODY);
                 return new HttpCall(run, allowedHosts, args).send(buffer, body -> result = body);
             }
             case STAT_OBJECT -> result = objects.stat(args).bytes();
@@ -140,7 +140,7 @@ final class HostCalls implements Scheduler.Host {
             outOfMemory = true;
             return -1;
         }
-        lease.cover((long) pages * Guest.PAGE + result.length);
+        lease.ensureReserved((long) pages * Guest.PAGE + result.length);
         return lease.guest.grow(pages);
     }
 
@@ -168,7 +168,7 @@ final class HostCalls implements Scheduler.Host {
         records.forEach(form -> {
             text.writeBytes(form.bytes());
             text.write('\n');
-            lease.cover(3L * text.size());
+            lease.ensureReserved(3L * text.size());
         });
         return text.toByteArray();
     }

@@ -85,7 +85,7 @@ final class HttpCall {
         if (body.length() > MAX_BODY) {
             throw new IllegalArgumentException("a request has at most " + new DataSize(MAX_BODY));
         }
-        run.output(body.length());
+        run.chargeOutput(body.length());
         if (run.invocation.dryRun()) {
             run.effects.add("http " + request.getMethod() + " " + url.getAuthority() + url.getRawPath());
             return HttpURLConnection.HTTP_NO_CONTENT;

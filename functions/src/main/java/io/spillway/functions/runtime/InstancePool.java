@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * modules. Nothing is shared between functions or versions.
  */
 final class InstancePool {
-    private static final Duration SWEEP = Duration.ofMinutes(1);
+    private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(1);
     private static final Duration COMPILE_WAIT = Duration.ofSeconds(30);
     private static final Duration MEMORY_WAIT = Duration.ofSeconds(5);
     /** An invocation's log and copy buffers. */
@@ -88,7 +88,7 @@ final class InstancePool {
         }
 
         /** Makes sure that the budget covers the linear memory and {@code more} bytes. Waiting here could deadlock. */
-        void cover(long more) {
+        void ensureReserved(long more) {
             long total = module.overhead + guest.size() + more;
             requireShare(module.weight + total);
             needed = Math.max(needed, total);
@@ -201,7 +201,7 @@ final class InstancePool {
         return new Lease(resident, module, bytes, limits);
     }
 
-    synchronized void giveBack(Lease lease, boolean reuse) {
+    synchronized void release(Lease lease, boolean reuse) {
         long kept = reuse ? lease.needed : 0;
         charge(lease.resident.account, kept - lease.reserved);
         lease.reserved = kept;
@@ -270,7 +270,7 @@ final class InstancePool {
     private void scheduleSweep() {
         if (!sweeping && !functions.isEmpty()) {
             sweeping = true;
-            CompletableFuture.delayedExecutor(SWEEP.toSeconds(), TimeUnit.SECONDS, Thread::startVirtualThread)
+            CompletableFuture.delayedExecutor(SWEEP_INTERVAL.toSeconds(), TimeUnit.SECONDS, Thread::startVirtualThread)
                     .execute(() -> {
                         synchronized (this) {
                             sweeping = false;

@@ -127,7 +127,7 @@ final class ObjectCalls {
                     keys.replace(Map.of("s3:objectcreationoperation", List.of("true")));
                 });
         store.authorise(context, Action.WRITE_OBJECT, object);
-        run.output(body.length());
+        run.chargeOutput(body.length());
         if (run.invocation.dryRun()) {
             run.effects.add("write " + name(object) + " (" + body.length() + " bytes)");
             return;
@@ -165,7 +165,7 @@ final class ObjectCalls {
             }
             run.effects.add("tag " + name(stat.ref()) + " " + pairs);
         } else if (!tags.equals(stat.tags())) {
-            store.tag(context(PUT_TAGS), stat.ref(), tags);
+            store.setTags(context(PUT_TAGS), stat.ref(), tags);
         }
     }
 
@@ -174,7 +174,7 @@ final class ObjectCalls {
             throw new IllegalArgumentException("an object has at most " + MAX_TAGS + " tags");
         }
         pairs.forEach((key, value) -> {
-            if (!Tags.isKey(key) || Tags.isReserved(key) || !Tags.isValue(value)) {
+            if (!Tags.isValidKey(key) || Tags.isReserved(key) || !Tags.isValidValue(value)) {
                 throw new IllegalArgumentException(
                         "the tag " + key + " is invalid; use letters, digits, spaces and _.:/=+-@,"
                                 + " at most 128 in a key and 256 in a value, and no aws: prefix");
@@ -195,7 +195,7 @@ final class ObjectCalls {
     }
 
     private static String name(ObjectRef object) {
-        return object.container().local() + "/" + object.key().value();
+        return object.container().localName() + "/" + object.key().value();
     }
 
     private RequestContext context(String... permissions) {
@@ -236,7 +236,7 @@ final class ObjectCalls {
         }
 
         @Override
-        public Map<ChecksumAlgorithm, byte[]> expected() {
+        public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
             return Map.of();
         }
     }

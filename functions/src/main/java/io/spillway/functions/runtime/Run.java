@@ -99,7 +99,7 @@ final class Run {
     }
 
     /** Called before the bytes are written. */
-    void output(long bytes) {
+    void chargeOutput(long bytes) {
         if (bytes > function.limits().outputBytes() - writtenBytes) {
             throw Abort
                     .failed("the function exceeded its output limit of " + new DataSize(function.limits().outputBytes())

@@ -101,7 +101,7 @@ final class WasiCalls {
         if (!guest.isReusable()) {
             variables.put("SPILLWAY_EVENT", run.invocation.event());
             run.invocation.object().ifPresent(object -> {
-                variables.put("SPILLWAY_BUCKET", object.container().local());
+                variables.put("SPILLWAY_BUCKET", object.container().localName());
                 variables.put("SPILLWAY_KEY", object.key().value());
             });
         }
@@ -195,7 +195,7 @@ final class WasiCalls {
             byte[] bytes = source.get(0, Run.CHUNK - written);
             written += bytes.length;
             if (descriptor == 1) {
-                run.output(bytes.length);
+                run.chargeOutput(bytes.length);
                 output.write(bytes);
             } else {
                 log(bytes);

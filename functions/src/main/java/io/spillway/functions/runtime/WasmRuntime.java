@@ -120,7 +120,7 @@ public final class WasmRuntime implements Invoker, AutoCloseable {
         } finally {
             wasi.flush();
             run.memoryBytes = lease.guest.size();
-            pool.giveBack(lease, reuse);
+            pool.release(lease, reuse);
         }
     }
 

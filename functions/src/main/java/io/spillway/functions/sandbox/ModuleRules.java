@@ -26,11 +26,11 @@ final class ModuleRules {
     private ModuleRules() {}
 
     static void check(WasmModule module) throws FunctionException {
-        atMost(module.typeSection().subTypeCount(), 2000, "types");
-        atMost(module.importSection().importCount(), 128, "imports");
-        atMost(module.tableSection().tableCount(), 4, "tables");
+        requireAtMost(module.typeSection().subTypeCount(), 2000, "types");
+        requireAtMost(module.importSection().importCount(), 128, "imports");
+        requireAtMost(module.tableSection().tableCount(), 4, "tables");
         for (int table = 0; table < module.tableSection().tableCount(); table++) {
-            atMost(module.tableSection().getTable(table).limits().min(), 100_000, "table entries");
+            requireAtMost(module.tableSection().getTable(table).limits().min(), 100_000, "table entries");
         }
         checkFeatures(module);
         checkImports(module);
@@ -48,10 +48,10 @@ final class ModuleRules {
             if (type == null || signature(type).contains("?")) {
                 throw unsupported("vector, reference or garbage-collected types");
             }
-            atMost(type.params().size() + (long) type.returns().size(), 100, "parameters and results in a function");
+            requireAtMost(type.params().size() + (long) type.returns().size(), 100, "parameters and results in a function");
         }
         for (FunctionBody body : module.codeSection().functionBodies()) {
-            atMost(body.localTypes().size(), 2000, "locals in a function");
+            requireAtMost(body.localTypes().size(), 2000, "locals in a function");
             for (Instruction instruction : body.instructions()) {
                 OpCode code = instruction.opcode();
                 int prefix = code.opcode() >> 8;
@@ -116,7 +116,7 @@ final class ModuleRules {
         return letters.toString();
     }
 
-    private static void atMost(long count, int limit, String what) throws FunctionException {
+    private static void requireAtMost(long count, int limit, String what) throws FunctionException {
         if (count > limit) {
             throw new FunctionException("the module has " + count + " " + what + ", and the limit is " + limit
                     + "; build it in release mode, or split it");

@@ -26,8 +26,8 @@ public final class Scheduler implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool(GuestThread::new);
     private final Set<Execution> running = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean ticking = new AtomicBoolean();
-    private final FairShare turn = new FairShare(1, 1);
-    /** Guarded by {@link #turn}. */
+    private final FairShare cpuLock = new FairShare(1, 1);
+    /** Guarded by {@link #cpuLock}. */
     private long paidUntil = System.nanoTime() - BURST;
 
     /** The host's side of one invocation. A method may throw {@link Abort}. */
@@ -66,7 +66,7 @@ public final class Scheduler implements AutoCloseable {
                     if (charged < 0) {
                         charged = used;
                     } else if (used - charged > TICK.toNanos() / 2) {
-                        host.throttled(pay(account, used - charged));
+                        host.throttled(chargeCpuTime(account, used - charged));
                         charged = used;
                     }
                     execution.preempted = false;
@@ -80,9 +80,9 @@ public final class Scheduler implements AutoCloseable {
         }
     }
 
-    private long pay(AccountName account, long cpuNanos) throws InterruptedException {
+    private long chargeCpuTime(AccountName account, long cpuNanos) throws InterruptedException {
         long begin = System.nanoTime();
-        try (var _ = turn.acquire(account, CPU_WAIT, "the node has no CPU time for functions; try again")) {
+        try (var _ = cpuLock.acquire(account, CPU_WAIT, "the node has no CPU time for functions; try again")) {
             long now = System.nanoTime();
             paidUntil = now + Math.max(paidUntil - now, -BURST) + (long) (cpuNanos / cores);
             TimeUnit.NANOSECONDS.sleep(paidUntil - now);

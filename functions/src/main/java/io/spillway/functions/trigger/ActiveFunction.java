@@ -35,8 +35,8 @@ public final class ActiveFunction {
     private static final String FOLLOWERS = "follower/";
     private static final String SCHEDULES = "schedule/";
     /** Concurrent invocations share the syncs of the metadata log. */
-    private static final int IN_FLIGHT = 32;
-    private static final Duration PROBE = Duration.ofMillis(200);
+    private static final int MAX_IN_FLIGHT = 32;
+    private static final Duration PROBE_INTERVAL = Duration.ofMillis(200);
 
     private final FunctionTriggers.Ports ports;
     private final FunctionId id;
@@ -48,12 +48,12 @@ public final class ActiveFunction {
     private final Tasks tasks = new Tasks();
     private final Map<ContainerRef, ChangeFollower<?>> subscriptions = new ConcurrentHashMap<>();
     private Set<ContainerRef> assigned = Set.of();
-    private volatile Backlog elsewhere = Backlog.NONE;
+    private volatile Backlog remoteBacklog = Backlog.NONE;
 
     ActiveFunction(Deployment function, FunctionTriggers.Ports ports, IntSupplier window) {
         this.ports = ports;
-        limits = new ChangeFollower.Limits(IN_FLIGHT, window, new Backoff(Delivery.DEFERRAL, Delivery.DEFERRAL),
-                new Backoff(PROBE, PROBE));
+        limits = new ChangeFollower.Limits(MAX_IN_FLIGHT, window, new Backoff(Delivery.DEFERRAL, Delivery.DEFERRAL),
+                new Backoff(PROBE_INTERVAL, PROBE_INTERVAL));
         id = function.id();
         prefix = prefix(id);
         deadLetters = new DeadLetters(ports.texts(), id);
@@ -68,7 +68,7 @@ public final class ActiveFunction {
     }
 
     private static String follower(FunctionId id) {
-        return Origin.FUNCTION + id;
+        return Origin.FUNCTION_PREFIX + id;
     }
 
     /** The names of the buckets whose events a function asks for. */
@@ -91,34 +91,34 @@ public final class ActiveFunction {
 
     /** How many changes wait, including unread ones that may match no trigger. */
     public long backlog() {
-        return total().changes();
+        return totalBacklog().changes();
     }
 
     /** The age of the oldest change that waits. */
     public Duration lag() {
-        Instant oldest = total().oldest();
+        Instant oldest = totalBacklog().oldest();
         Instant now = ports.clock().instant();
         return oldest.isBefore(now) ? Duration.between(oldest, now) : Duration.ZERO;
     }
 
-    private Backlog total() {
-        return own().plus(elsewhere);
+    private Backlog totalBacklog() {
+        return localBacklog().plus(remoteBacklog);
     }
 
     /** Updates the backlog of the other nodes, and reloads the dead letters. */
     void refresh(Backlog ofOthers) {
-        elsewhere = ofOthers;
+        remoteBacklog = ofOthers;
         deadLetters.reload();
     }
 
-    Backlog own() {
+    Backlog localBacklog() {
         return subscriptions.values().stream().map(ChangeFollower::backlog).reduce(Backlog.NONE, Backlog::plus);
     }
 
     /** Makes followers and tasks match a version. A secondary site follows too, so that a promotion misses no write. */
     void reconcile(Deployment function, List<Trigger> triggers, boolean primary, boolean root)
             throws ObjectStoreException {
-        delivery.use(function, triggers);
+        delivery.setVersion(function, triggers);
         if (!root) {
             return;
         }
@@ -135,13 +135,13 @@ public final class ActiveFunction {
                 follow(bucket.get(), primary && bucket.get().created().isAfter(function.created()));
             }
         }
-        for (ContainerRef ref : followed(ports, id)) {
+        for (ContainerRef ref : followedBuckets(ports, id)) {
             // A deleted bucket stays known until its last events are delivered.
             Optional<ContainerEntry> bucket = ports.objects().container(ref)
                     .filter(found -> wanted.contains(found.name()));
             if (bucket.isEmpty()) {
                 tasks.stop(prefix + FOLLOWERS + ref);
-                leave(ports, id, ref);
+                removeFollower(ports, id, ref);
             }
         }
         assign(primary);
@@ -149,14 +149,14 @@ public final class ActiveFunction {
 
     /** Runs the subscriptions of the buckets that this node leads, and stops the others. */
     void assign(boolean primary) throws ObjectStoreException {
-        Set<ContainerRef> own = followed(ports, id).stream().filter(ref -> !ports.site().peers().isElsewhere(ref))
+        Set<ContainerRef> own = followedBuckets(ports, id).stream().filter(ref -> !ports.site().peers().isLedElsewhere(ref))
                 .collect(Collectors.toSet());
         assigned.stream().filter(ref -> !own.contains(ref)).forEach(ref -> tasks.stop(prefix + FOLLOWERS + ref));
         assigned = own;
         for (ContainerRef ref : own) {
             Optional<ContainerEntry> bucket = ports.objects().container(ref);
             if (bucket.isEmpty()) {
-                leave(ports, id, ref);
+                removeFollower(ports, id, ref);
             } else {
                 tasks.start(prefix + FOLLOWERS + ref,
                         primary ? () -> subscribe(bucket.get()) : () -> standBy(bucket.get()));
@@ -186,12 +186,12 @@ public final class ActiveFunction {
 
     private void follow(TriggerSite.Bucket bucket, boolean late) throws ObjectStoreException {
         if (ports.texts().find(prefix + FOLLOWERS + bucket.ref()).isEmpty()) {
-            ports.texts().keep(prefix + FOLLOWERS + bucket.ref(), bucket.ref().value());
+            ports.texts().save(prefix + FOLLOWERS + bucket.ref(), bucket.ref().value());
         }
         if (ports.log().read(follower(id), bucket.ref(), 1) instanceof Feed.Stranger) {
             ports.log().follow(follower(id), bucket.ref());
-            if (late && ports.objects().standing(bucket.ref()).objects() > 0) {
-                deadLetters.missed(bucket.name(), ports.clock().instant(),
+            if (late && ports.objects().scanState(bucket.ref()).objects() > 0) {
+                deadLetters.recordMissedEvents(bucket.name(), ports.clock().instant(),
                         "objects were written just after the bucket was created");
             }
         }
@@ -209,14 +209,14 @@ public final class ActiveFunction {
                     // The root's leader is just adding or removing the follower.
                     return;
                 }
-                deadLetters.missed(bucket.name(), ports.clock().instant(),
+                deadLetters.recordMissedEvents(bucket.name(), ports.clock().instant(),
                         "the backlog exceeded store.max-change-backlog, or the bucket was restored from a backup");
                 if (ports.site().bucket(bucket.name()).filter(found -> found.ref().equals(bucket.ref())).isEmpty()) {
                     break;
                 }
                 ports.log().follow(follower(id), bucket.ref());
             }
-            leave(ports, id, bucket.ref());
+            removeFollower(ports, id, bucket.ref());
         } finally {
             subscriptions.remove(bucket.ref());
         }
@@ -226,7 +226,7 @@ public final class ActiveFunction {
     private void standBy(ContainerEntry bucket) throws ObjectStoreException, InterruptedException {
         long skipped = 0;
         while (ports.objects().container(bucket.ref()).isPresent()) {
-            long position = ports.log().page(bucket.ref(), Optional.empty(), 1).position();
+            long position = ports.log().listVersions(bucket.ref(), Optional.empty(), 1).position();
             // The wait keeps writes that arrive during a promotion from being skipped.
             Thread.sleep(Duration.ofSeconds(10));
             if (position != skipped && !ports.site().isPrimary(id)) {
@@ -234,7 +234,7 @@ public final class ActiveFunction {
                 skipped = position;
             }
         }
-        leave(ports, id, bucket.ref());
+        removeFollower(ports, id, bucket.ref());
     }
 
     /** Reports the backlog of a site that is no longer primary. */
@@ -242,7 +242,7 @@ public final class ActiveFunction {
         for (Map.Entry<ContainerRef, ChangeFollower<?>> each : subscriptions.entrySet()) {
             Optional<ContainerEntry> bucket = ports.objects().container(each.getKey());
             if (bucket.isPresent() && each.getValue().backlog().changes() > 0) {
-                deadLetters.missed(bucket.get().name(), ports.clock().instant(),
+                deadLetters.recordMissedEvents(bucket.get().name(), ports.clock().instant(),
                         "this site became the secondary while they waited");
             }
         }
@@ -255,24 +255,24 @@ public final class ActiveFunction {
 
     /** Deletes the followers and all other state of a removed function. */
     static void purge(FunctionTriggers.Ports ports, FunctionId id) throws ObjectStoreException {
-        for (ContainerRef ref : followed(ports, id)) {
-            leave(ports, id, ref);
+        for (ContainerRef ref : followedBuckets(ports, id)) {
+            removeFollower(ports, id, ref);
         }
-        for (String name : ports.texts().all(prefix(id)).keySet()) {
-            ports.texts().forget(name);
+        for (String name : ports.texts().list(prefix(id)).keySet()) {
+            ports.texts().delete(name);
         }
         new DeadLetters(ports.texts(), id).clear();
     }
 
-    private static List<ContainerRef> followed(FunctionTriggers.Ports ports, FunctionId id) {
-        return ports.texts().all(prefix(id) + FOLLOWERS).values().stream().map(ContainerRef::new).toList();
+    private static List<ContainerRef> followedBuckets(FunctionTriggers.Ports ports, FunctionId id) {
+        return ports.texts().list(prefix(id) + FOLLOWERS).values().stream().map(ContainerRef::new).toList();
     }
 
-    private static void leave(FunctionTriggers.Ports ports, FunctionId id, ContainerRef ref)
+    private static void removeFollower(FunctionTriggers.Ports ports, FunctionId id, ContainerRef ref)
             throws ObjectStoreException {
         if (ports.objects().container(ref).isPresent()) {
-            ports.log().leave(follower(id), ref);
+            ports.log().unfollow(follower(id), ref);
         }
-        ports.texts().forget(prefix(id) + FOLLOWERS + ref);
+        ports.texts().delete(prefix(id) + FOLLOWERS + ref);
     }
 }

@@ -40,7 +40,7 @@ public record Batch(String id, long epochMillis, String container, String bucket
     }
 
     @Override
-    public Batch in(JobState next, Optional<String> why) {
+    public Batch withState(JobState next, Optional<String> why) {
         return new Batch(id, epochMillis, container, bucket, prefix, filter, next, total, tiered, checkpoint,
                 why.orElse(null));
     }

@@ -35,19 +35,19 @@ import io.spillway.policy.predicate.Predicate;
 /** The batches of one function. Each is counted first, and starts when somebody has seen the estimate. */
 public final class Batches extends JobRunner<Batch> {
     private static final int MAX_ACTIVE = 4;
-    private static final int HISTORY = 20;
+    private static final int MAX_HISTORY = 20;
     /** Objects between two checkpoints. */
-    private static final int PAGE = 200;
-    private static final int IN_FLIGHT = 16;
+    private static final int PAGE_SIZE = 200;
+    private static final int MAX_IN_FLIGHT = 16;
     /** While clients are active, objects run one at a time with this pause, so that a batch still ends. */
-    private static final Duration YIELD = Duration.ofSeconds(1);
+    private static final Duration PAUSE_FOR_CLIENTS = Duration.ofSeconds(1);
 
     private final TriggerSite site;
     private final Candidates objects;
     private final Delivery delivery;
 
     Batches(String path, Host host, TriggerSite site, Candidates objects, Delivery delivery) {
-        super("batch", RowLayout.BATCH.of((_, row) -> decode(row), Batches::encode).under(path), HISTORY, host);
+        super("batch", RowLayout.BATCH.of((_, row) -> decode(row), Batches::encode).under(path), MAX_HISTORY, host);
         this.site = site;
         this.objects = objects;
         this.delivery = delivery;
@@ -75,7 +75,7 @@ public final class Batches extends JobRunner<Batch> {
         }
         TriggerFilter _ = TriggerFilter.compile(filter);
         // Objects are stamped by the directory's time, which may be ahead of the clock.
-        long now = Math.max(host().clock().millis(), objects.standing(bucket.ref()).time().toEpochMilli());
+        long now = Math.max(host().clock().millis(), objects.scanState(bucket.ref()).time().toEpochMilli());
         return add(new Batch(UUID.randomUUID().toString().substring(0, 8), now, bucket.ref().value(), parts[0],
                 parts.length > 1 ? parts[1] : "", filter, JobState.PLANNING, Amount.NONE, Map.of(),
                 new Batch.Checkpoint("", 0, 0), null), Integer.MAX_VALUE);
@@ -117,12 +117,12 @@ public final class Batches extends JobRunner<Batch> {
     }
 
     @Override
-    protected boolean interrupts() {
+    protected boolean interruptsOnStop() {
         return true;
     }
 
     @Override
-    protected PeriodicTask.Work steps(JobRun<Batch> run) {
+    protected PeriodicTask.Work createStep(JobRun<Batch> run) {
         return () -> {
             TriggerFilter filter = TriggerFilter.compile(run.job().filter());
             Batch next = run.state() == JobState.PLANNING ? count(run.job(), filter) : runPage(run.job(), filter);
@@ -150,19 +150,19 @@ public final class Batches extends JobRunner<Batch> {
         Batch.Checkpoint before = batch.checkpoint();
         List<Candidate> page = page(batch, before.after());
         if (page.isEmpty()) {
-            return batch.in(JobState.DONE);
+            return batch.withState(JobState.DONE);
         }
         List<Future<Boolean>> results = new ArrayList<>();
         String last = key(page.getLast());
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         try {
             for (Candidate object : matching(batch, filter, page)) {
-                if (results.size() >= IN_FLIGHT) {
-                    boolean _ = results.get(results.size() - IN_FLIGHT).get();
+                if (results.size() >= MAX_IN_FLIGHT) {
+                    boolean _ = results.get(results.size() - MAX_IN_FLIGHT).get();
                 }
                 boolean yields = site.hasClients();
                 if (yields) {
-                    Thread.sleep(YIELD);
+                    Thread.sleep(PAUSE_FOR_CLIENTS);
                 }
                 var event = new FunctionEvent("Batch", batch.epochMillis(), batch.bucket(), key(object),
                         object.generation().version().value(), object.generation().length(), 0);
@@ -191,7 +191,7 @@ public final class Batches extends JobRunner<Batch> {
                 : objects.page(container,
                         new Candidates.CandidateFilter.Matching(new Predicate.KeyStartsWith(batch.prefix()),
                                 Instant.EPOCH),
-                        Optional.of(after).filter(key -> !key.isEmpty()).map(ObjectKey::new), PAGE);
+                        Optional.of(after).filter(key -> !key.isEmpty()).map(ObjectKey::new), PAGE_SIZE);
     }
 
     /** Leaves out objects newer than the batch: the estimate lacks them, and they may be the function's own output. */

@@ -13,7 +13,7 @@ import java.util.concurrent.Semaphore;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.state.TypedTable;
@@ -44,7 +44,7 @@ public final class DeadLetters {
         }
     }
 
-    DeadLetters(KeptTexts texts, FunctionId function) {
+    DeadLetters(StateStore texts, FunctionId function) {
         rows = ROWS.under(function + "/").in(texts);
         reload();
     }
@@ -71,7 +71,7 @@ public final class DeadLetters {
         String id = HexFormat.of().toHexDigits(
                 UUID.nameUUIDFromBytes(Json.write(event).getBytes(StandardCharsets.UTF_8)).getMostSignificantBits());
         if (ids.size() < MAX_LETTERS || ids.contains(id)) {
-            store(new Letter(id, event, attempts, shortened(reason), false));
+            store(new Letter(id, event, attempts, truncate(reason), false));
         } else if (!ids.contains(OVERFLOW)) {
             store(new Letter(OVERFLOW, FunctionEvent.of(MISSED, Instant.ofEpochMilli(event.epochMillis()), ""), 0,
                     "the list was full, so later failures are not listed; fix the function, then run: spillway function batch",
@@ -79,7 +79,7 @@ public final class DeadLetters {
         }
     }
 
-    void missed(ContainerName bucket, Instant now, String cause) throws ObjectStoreException {
+    void recordMissedEvents(ContainerName bucket, Instant now, String cause) throws ObjectStoreException {
         add(FunctionEvent.of(MISSED, now, bucket.value()), 0, "events were missed because " + cause
                 + "; to process the bucket's objects, run: spillway function batch");
     }
@@ -135,11 +135,11 @@ public final class DeadLetters {
         return ids.contains(letter.id);
     }
 
-    synchronized void retried(Letter letter, Dispatcher.Result result) throws ObjectStoreException {
+    synchronized void recordRetry(Letter letter, Dispatcher.Result result) throws ObjectStoreException {
         if (result.status() == Outcome.Status.SUCCEEDED) {
             remove(letter.id);
         } else if (contains(letter)) {
-            store(new Letter(letter.id, letter.event, letter.attempts + 1, shortened(result.reason()), false));
+            store(new Letter(letter.id, letter.event, letter.attempts + 1, truncate(result.reason()), false));
         }
     }
 
@@ -153,7 +153,7 @@ public final class DeadLetters {
         ids.remove(id);
     }
 
-    private static String shortened(String reason) {
+    private static String truncate(String reason) {
         return reason.codePointCount(0, reason.length()) <= MAX_REASON
                 ? reason
                 : reason.substring(0, reason.offsetByCodePoints(0, MAX_REASON)) + "...";

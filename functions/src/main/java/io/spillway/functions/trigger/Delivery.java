@@ -46,7 +46,7 @@ final class Delivery {
         return triggers;
     }
 
-    void use(Deployment version, List<Trigger> declared) {
+    void setVersion(Deployment version, List<Trigger> declared) {
         function = version;
         triggers = declared;
     }
@@ -96,7 +96,7 @@ final class Delivery {
                     if (result.status() == Status.DEFERRED) {
                         Thread.sleep(DEFERRAL);
                     } else {
-                        deadLetters.retried(letter, result);
+                        deadLetters.recordRetry(letter, result);
                     }
                 }
             }
@@ -104,7 +104,7 @@ final class Delivery {
     }
 
     private Result invoke(FunctionEvent event) throws ObjectStoreException, InterruptedException {
-        if (site.peers().led().isEmpty() || site.term() != term) {
+        if (site.peers().ledGroups().isEmpty() || site.term() != term) {
             return new Result(Status.DEFERRED, "the leader has changed");
         }
         Result result = dispatcher.invoke(function, event);
@@ -125,6 +125,6 @@ final class Delivery {
         Optional<TriggerSite.Bucket> bucket = site.bucket(object.container());
         return bucket.isEmpty()
                 ? Optional.empty()
-                : objects.exact(bucket.get().ref(), object.key(), object.version().orElseThrow());
+                : objects.findVersion(bucket.get().ref(), object.key(), object.version().orElseThrow());
     }
 }

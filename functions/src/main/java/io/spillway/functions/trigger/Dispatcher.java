@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
-    private static final Duration AVOID = Duration.ofSeconds(5);
+    private static final Duration FAILED_NODE_BACKOFF = Duration.ofSeconds(5);
     /** Covers the waits for a slot, the compiler and CPU time, which a function's timeout does not count. */
-    private static final Duration QUEUEING = Duration.ofMinutes(5);
+    private static final Duration QUEUEING_ALLOWANCE = Duration.ofMinutes(5);
     private static final long CHECK_MILLIS = 100;
 
     private final Nodes nodes;
@@ -103,10 +103,10 @@ public final class Dispatcher {
         byte[] request = encode(new Request(function.id().toString(), function.version(), function.sha256(), event,
                 site.leaderOf(event.bucket())));
         Optional<Result> result = callWhile(() -> nodes.scores().containsKey(node),
-                () -> decode(nodes.call(node, request, function.limits().timeout().plus(QUEUEING)), Result.class))
+                () -> decode(nodes.call(node, request, function.limits().timeout().plus(QUEUEING_ALLOWANCE)), Result.class))
                 .filter(answer -> answer.status != Status.DEFERRED);
         if (result.isEmpty()) {
-            avoidedUntil.put(node, System.nanoTime() + AVOID.toNanos());
+            avoidedUntil.put(node, System.nanoTime() + FAILED_NODE_BACKOFF.toNanos());
         }
         return result;
     }

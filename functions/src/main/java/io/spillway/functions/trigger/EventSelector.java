@@ -28,7 +28,7 @@ final class EventSelector implements ChangeFollower.Receiver<FunctionEvent> {
     EventSelector(Delivery delivery, ContainerName bucket) {
         this.delivery = delivery;
         this.bucket = bucket;
-        ownWrites = Origin.FUNCTION + delivery.function().id().name() + ":";
+        ownWrites = Origin.FUNCTION_PREFIX + delivery.function().id().name() + ":";
     }
 
     @Override
@@ -41,7 +41,7 @@ final class EventSelector implements ChangeFollower.Receiver<FunctionEvent> {
         for (Trigger trigger : triggers) {
             if (trigger instanceof Trigger.Event on && on.bucket().equals(bucket)) {
                 try {
-                    rules.add(new Rule(ObjectEvent.named(on.event()), on.prefix(), TriggerFilter.compile(on.filter())));
+                    rules.add(new Rule(ObjectEvent.matching(on.event()), on.prefix(), TriggerFilter.compile(on.filter())));
                 } catch (FunctionException e) {
                     throw new IllegalStateException("a deployed filter does not compile: " + e.getMessage(), e);
                 }
@@ -65,10 +65,10 @@ final class EventSelector implements ChangeFollower.Receiver<FunctionEvent> {
             return Optional.empty();
         }
         ChangeLog.Slot slot = change.slot().get();
-        int depth = origin.startsWith(Origin.FUNCTION)
+        int depth = origin.startsWith(Origin.FUNCTION_PREFIX)
                 ? Integer.parseInt(origin.substring(origin.lastIndexOf(':') + 1))
                 : 0;
-        var event = new FunctionEvent(kind.get().title(), change.time().toEpochMilli(), change.container().value(),
+        var event = new FunctionEvent(kind.get().eventName(), change.time().toEpochMilli(), change.container().value(),
                 slot.key().value(), slot.version().value(), slot.size(), depth);
         for (Rule rule : rules) {
             if (rule.events.contains(kind.get()) && event.key().startsWith(rule.prefix)) {

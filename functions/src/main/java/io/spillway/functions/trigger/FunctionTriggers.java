@@ -20,7 +20,7 @@ import io.spillway.cluster.api.change.ChangeLog;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.transition.Candidates;
@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
 public final class FunctionTriggers implements AutoCloseable {
     /** Lists the functions that have stored state. */
     private static final String INDEX = "function-trigger-index/";
-    private static final Duration CHECK = Duration.ofMillis(200);
-    private static final Duration REFRESH = Duration.ofSeconds(5);
-    private static final Duration LATE = Duration.ofMinutes(15);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
+    private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration LAG_ALARM_THRESHOLD = Duration.ofMinutes(15);
     /** These constants bound the events in memory, in total and per subscription. */
     private static final int TOTAL_WINDOW = 16_384;
     private static final int MIN_WINDOW = 16;
@@ -48,7 +48,7 @@ public final class FunctionTriggers implements AutoCloseable {
     private final Deployments deployments;
     private final Ports ports;
     private final Map<FunctionId, ActiveFunction> active = new ConcurrentHashMap<>();
-    private final Map<FunctionId, Wanted> reconciled = new HashMap<>();
+    private final Map<FunctionId, DesiredState> reconciled = new HashMap<>();
     private final Map<FunctionId, Exception> failures = new HashMap<>();
     private final AtomicReference<@Nullable PeriodicTask> watch = new AtomicReference<>();
     private Map<String, String> alarms = Map.of();
@@ -65,7 +65,7 @@ public final class FunctionTriggers implements AutoCloseable {
         Map<String, Backlog> backlogs();
     }
 
-    public record Ports(TriggerSite site, ChangeLog log, Candidates objects, KeptTexts texts, Dispatcher dispatcher,
+    public record Ports(TriggerSite site, ChangeLog log, Candidates objects, StateStore texts, Dispatcher dispatcher,
             Clock clock) {}
 
     private record Role(boolean root, long term, Set<NamespaceName> secondaries) {
@@ -74,7 +74,7 @@ public final class FunctionTriggers implements AutoCloseable {
         }
     }
 
-    private record Wanted(Deployment function, List<Optional<TriggerSite.Bucket>> buckets) {}
+    private record DesiredState(Deployment function, List<Optional<TriggerSite.Bucket>> buckets) {}
 
     public FunctionTriggers(Deployments deployments, Ports ports) {
         this.deployments = deployments;
@@ -82,7 +82,7 @@ public final class FunctionTriggers implements AutoCloseable {
         this.others = ports.site.peers().register(TriggerCalls.class, new TriggerCalls() {
             @Override
             public boolean sync() throws IOException {
-                return ports.site.peers().work(() -> {
+                return ports.site.peers().runForPeer(() -> {
                     wake();
                     reconcile();
                     return true;
@@ -92,7 +92,7 @@ public final class FunctionTriggers implements AutoCloseable {
             @Override
             public Map<String, Backlog> backlogs() {
                 Map<String, Backlog> backlogs = new HashMap<>();
-                active.forEach((id, function) -> backlogs.put(id.toString(), function.own()));
+                active.forEach((id, function) -> backlogs.put(id.toString(), function.localBacklog()));
                 backlogs.values().removeIf(Backlog.NONE::equals);
                 return backlogs;
             }
@@ -115,7 +115,7 @@ public final class FunctionTriggers implements AutoCloseable {
 
     private void startWatching() {
         if (!closed && watch.get() == null) {
-            PeriodicTask task = PeriodicTask.of("function triggers", CHECK, this::check);
+            PeriodicTask task = PeriodicTask.of("function triggers", CHECK_INTERVAL, this::check);
             if (watch.compareAndSet(null, task)) {
                 task.startNow();
             }
@@ -123,7 +123,7 @@ public final class FunctionTriggers implements AutoCloseable {
     }
 
     private boolean isUnused() {
-        return deployments.current().isEmpty() && ports.texts.all(INDEX).isEmpty();
+        return deployments.current().isEmpty() && ports.texts.list(INDEX).isEmpty();
     }
 
     /** Applies a deployment or a removal on the leader. Every write after it returns triggers the current version. */
@@ -131,13 +131,13 @@ public final class FunctionTriggers implements AutoCloseable {
         wake();
         reconcile();
         if (!isRoot()) {
-            throw new ObjectStoreException.Unavailable("the leader is changing; try again in a few seconds", CHECK);
+            throw new ObjectStoreException.Unavailable("the leader is changing; try again in a few seconds", CHECK_INTERVAL);
         }
-        List<Boolean> _ = others.atOthers(REFRESH, TriggerCalls::sync);
+        List<Boolean> _ = others.atOthers(REFRESH_INTERVAL, TriggerCalls::sync);
         Exception failure = failures.get(id);
         if (failure != null) {
             throw new ObjectStoreException.Unavailable(
-                    "the triggers of function " + id + " are not updated yet; retrying: " + failure.getMessage(), CHECK,
+                    "the triggers of function " + id + " are not updated yet; retrying: " + failure.getMessage(), CHECK_INTERVAL,
                     failure);
         }
     }
@@ -172,7 +172,7 @@ public final class FunctionTriggers implements AutoCloseable {
         reconcile();
         if (System.nanoTime() - nextRefresh >= 0) {
             refresh();
-            nextRefresh = System.nanoTime() + REFRESH.toNanos();
+            nextRefresh = System.nanoTime() + REFRESH_INTERVAL.toNanos();
         }
         updateAlarms();
         if (active.isEmpty() && isUnused()) {
@@ -190,7 +190,7 @@ public final class FunctionTriggers implements AutoCloseable {
         int subscriptions = functions.stream().mapToInt(function -> ActiveFunction.buckets(function.triggers()).size())
                 .sum();
         window = Math.clamp(TOTAL_WINDOW / Math.max(1, subscriptions), MIN_WINDOW, MAX_WINDOW);
-        Set<FunctionId> removed = ports.texts.all(INDEX).keySet().stream().map(name -> name.split("/"))
+        Set<FunctionId> removed = ports.texts.list(INDEX).keySet().stream().map(name -> name.split("/"))
                 .map(parts -> new FunctionId(new AccountName(parts[1]), parts[2]))
                 .collect(Collectors.toCollection(HashSet::new));
         if (!isRoot()) {
@@ -200,7 +200,7 @@ public final class FunctionTriggers implements AutoCloseable {
         for (Deployment function : functions) {
             try {
                 if (!removed.remove(function.id()) && isRoot()) {
-                    ports.texts.keep(INDEX + function.id(), "active");
+                    ports.texts.save(INDEX + function.id(), "active");
                 }
                 activate(function);
             } catch (ObjectStoreException | RuntimeException e) {
@@ -213,7 +213,7 @@ public final class FunctionTriggers implements AutoCloseable {
                 reconciled.remove(id);
                 if (isRoot()) {
                     ActiveFunction.purge(ports, id);
-                    ports.texts.forget(INDEX + id);
+                    ports.texts.delete(INDEX + id);
                 }
             } catch (ObjectStoreException | RuntimeException e) {
                 failures.put(id, e);
@@ -224,7 +224,7 @@ public final class FunctionTriggers implements AutoCloseable {
     /** Stops all work when the term or the site's role changes. Returns whether this node runs triggers. */
     private boolean assumeRole() throws ObjectStoreException {
         boolean root = ports.site.isLeader();
-        Optional<Role> now = !closed && !ports.site.peers().led().isEmpty()
+        Optional<Role> now = !closed && !ports.site.peers().ledGroups().isEmpty()
                 ? Optional.of(new Role(root, ports.site.term(), ports.site.secondaries()))
                 : Optional.empty();
         if (!now.equals(role)) {
@@ -244,7 +244,7 @@ public final class FunctionTriggers implements AutoCloseable {
     }
 
     private void activate(Deployment function) throws ObjectStoreException {
-        var wanted = new Wanted(function,
+        var wanted = new DesiredState(function,
                 ActiveFunction.buckets(function.triggers()).stream().map(ports.site::bucket).toList());
         boolean primary = role.orElseThrow().isPrimary(function.id());
         ActiveFunction running = active.computeIfAbsent(function.id(),
@@ -277,8 +277,8 @@ public final class FunctionTriggers implements AutoCloseable {
                         "some events were not processed; retry or drop them: spillway function dead-letters "
                                 + arguments);
             }
-            if (function.lag().compareTo(LATE) > 0) {
-                now.put("function " + id + ", backlog", "events have waited for more than " + LATE.toMinutes()
+            if (function.lag().compareTo(LAG_ALARM_THRESHOLD) > 0) {
+                now.put("function " + id + ", backlog", "events have waited for more than " + LAG_ALARM_THRESHOLD.toMinutes()
                         + " minutes; check the account's quota, and: spillway function logs " + arguments);
             }
         });

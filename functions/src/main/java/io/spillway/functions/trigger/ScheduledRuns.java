@@ -25,7 +25,7 @@ record ScheduledRuns(String name, String cron, TypedTable<Instant> rows, Deliver
         Clock clock) implements PeriodicTask.Work {
     static final RowCodec<Instant> ROWS = RowLayout.SCHEDULE.ofTime();
     /** The interval is short, because the clock may be adjusted. */
-    private static final Duration CHECK = Duration.ofMillis(500);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
     @Override
     public void run() throws FunctionException, ObjectStoreException, InterruptedException {
@@ -35,7 +35,7 @@ record ScheduledRuns(String name, String cron, TypedTable<Instant> rows, Deliver
             ZonedDateTime due = times.nextExecution(finished.truncatedTo(ChronoUnit.SECONDS).atZone(ZoneOffset.UTC))
                     .orElseThrow();
             while (clock.instant().isBefore(due.toInstant())) {
-                Thread.sleep(CHECK);
+                Thread.sleep(CHECK_INTERVAL);
             }
             ZonedDateTime minute = clock.instant().truncatedTo(ChronoUnit.MINUTES).atZone(ZoneOffset.UTC);
             finished = times.lastExecution(minute.plusMinutes(1)).filter(due::isBefore).orElse(due).toInstant();

@@ -49,7 +49,7 @@ public final class TriggerFilter {
         }
         Predicate predicate = switch (Language.INSTANCE.compile(text)) {
             case Compiled.Ready ready -> ready.predicate();
-            case Compiled.UnderPressure _ -> throw unavailable("pool");
+            case Compiled.CapacityCondition _ -> throw unavailable("pool");
             case Compiled.Refused(var faults) -> throw new FunctionException(
                     "the filter is invalid: " + faults.getFirst().message() + "; " + faults.getFirst().remedy());
         };

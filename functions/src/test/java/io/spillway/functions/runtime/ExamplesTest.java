@@ -94,7 +94,7 @@ class ExamplesTest {
     @Test
     void chargebackShowsATenantOnlyItsOwnAccount() throws Exception {
         for (String account : List.of("sales", "lab")) {
-            node.usage.add(new UsageSource.Line(new AccountName(account), "cold", "=a,b", 10, 5, 1, 2, 3, 4,
+            node.usage.add(new UsageSource.UsageEntry(new AccountName(account), "cold", "=a,b", 10, 5, 1, 2, 3, 4,
                     OptionalDouble.of(0.5), OptionalDouble.of(1), "USD"));
         }
 

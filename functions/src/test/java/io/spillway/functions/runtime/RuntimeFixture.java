@@ -48,7 +48,7 @@ final class RuntimeFixture implements Deployments, AutoCloseable {
             Instant.MAX);
 
     final Set<String> denied = ConcurrentHashMap.newKeySet();
-    final List<UsageSource.Line> usage = new ArrayList<>();
+    final List<UsageSource.UsageEntry> usage = new ArrayList<>();
     final ByteArrayOutputStream output = new ByteArrayOutputStream();
     final WasmRuntime runtime;
     volatile boolean unavailable;

@@ -35,7 +35,7 @@ final class AccessKeyActions {
 
     static Map<String, ?> update(ActionCall call) throws IamException {
         Entity user = call.userOrCaller();
-        Entity.Key named = named(call, user);
+        Entity.Key named = requestedKey(call, user);
         boolean active = call.parameters.required("Status", "Active|Inactive").equals("Active");
         return call.put(user
                 .withKeys(user.keys().stream().map(key -> key.equals(named) ? key.withActive(active) : key).toList()));
@@ -43,12 +43,12 @@ final class AccessKeyActions {
 
     static Map<String, ?> delete(ActionCall call) throws IamException {
         Entity user = call.userOrCaller();
-        Entity.Key named = named(call, user);
+        Entity.Key named = requestedKey(call, user);
         List<Entity.Key> rest = user.keys().stream().filter(key -> !key.equals(named)).toList();
         return rest.isEmpty() && user.kind() == EntityKind.ROOT ? call.remove(user) : call.put(user.withKeys(rest));
     }
 
-    private static Entity.Key named(ActionCall call, Entity user) throws IamException {
+    private static Entity.Key requestedKey(ActionCall call, Entity user) throws IamException {
         String id = call.parameters.required("AccessKeyId", "\\w{1,128}");
         return user.keys().stream().filter(key -> key.id().equals(id)).findAny()
                 .orElseThrow(() -> ActionCall.missing("The access key " + id + " of " + user.name()));

@@ -38,7 +38,7 @@ final class ActionAuthoriser {
         keys.put(conditionKey.toLowerCase(Locale.ROOT), List.of(value));
     }
 
-    void describe(Entity resource) {
+    void addResourceTagKeys(Entity resource) {
         resource.tags().forEach((name, value) -> {
             set("iam:ResourceTag/" + name, value);
             set("aws:ResourceTag/" + name, value);
@@ -46,7 +46,7 @@ final class ActionAuthoriser {
     }
 
     /** Only actions that apply tags have these keys, or a caller could meet a condition with a parameter that is ignored. */
-    void describeTags(ActionParameters parameters) throws IamException {
+    void addRequestTagKeys(ActionParameters parameters) throws IamException {
         if (action.matches("iam:(Tag.*|Create(User|Role|Policy))")) {
             Map<String, String> tags = parameters.tags(Map.of());
             tags.forEach((name, value) -> set("aws:RequestTag/" + name, value));
@@ -72,24 +72,24 @@ final class ActionAuthoriser {
 
     /** Requires that a role trusts the caller. As at AWS, naming a principal of the role's own account is permission enough. */
     void requireTrust(Caller caller, AccountEntities account, Entity role) throws IamException {
-        describe(role);
+        addResourceTagKeys(role);
         AccessQuery query = query(caller, account.arn(role));
         var statements = ParsedPolicies.trust(role.role().trust()).matching(query);
         if (statements.isEmpty() || statements.stream().anyMatch(statement -> statement.deny())) {
             throw untrusted(caller.arn(), account.arn(role));
         }
         requirePolicies(caller, account.arn(role), account.name().equals(caller.key().account())
-                && statements.stream().anyMatch(statement -> statement.names(query)));
+                && statements.stream().anyMatch(statement -> statement.namesCaller(query)));
     }
 
     /** Requires that a role trusts a user of an identity provider, who belongs to no account. */
     void requireTrust(ExternalUser user, AccountEntities account, Entity role) throws IamException {
-        describe(role);
+        addResourceTagKeys(role);
         AccessQuery query = query("", List.of(user.providerArn(account.name())), account.arn(role), user.trustKeys());
         var statements = ParsedPolicies.trust(role.role().trust()).matching(query);
         // The principal * stands for accounts, not for everyone at a provider.
         AccessQuery nobody = query("", List.of(), account.arn(role), Map.of());
-        if (statements.stream().allMatch(statement -> statement.names(nobody))
+        if (statements.stream().allMatch(statement -> statement.namesCaller(nobody))
                 || statements.stream().anyMatch(statement -> statement.deny())) {
             throw untrusted(user.name(), account.arn(role));
         }

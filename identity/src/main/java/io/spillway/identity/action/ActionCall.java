@@ -55,7 +55,7 @@ final class ActionCall {
     }
 
     void authorise(String resource) throws IamException {
-        authoriser.describeTags(parameters);
+        authoriser.addRequestTagKeys(parameters);
         authoriser.requirePermission(caller, resource);
         authorised = true;
     }
@@ -75,7 +75,7 @@ final class ActionCall {
     }
 
     private Entity resource(Optional<Entity> found, String arn) throws IamException {
-        found.ifPresent(authoriser::describe);
+        found.ifPresent(authoriser::addResourceTagKeys);
         authorise(found.map(account::arn).orElse(arn));
         return found.orElseThrow(() -> missing(arn));
     }
@@ -89,13 +89,13 @@ final class ActionCall {
                 caller.user().isPresent()
                         ? account.byId(caller.userId())
                         : account.all(EntityKind.ROOT).findAny()
-                                .or(() -> Optional.of(fresh(EntityKind.ROOT, "/", "root", Entity.User.EMPTY))),
+                                .or(() -> Optional.of(newEntity(EntityKind.ROOT, "/", "root", Entity.User.EMPTY))),
                 caller.arn());
     }
 
     /** Creates the entity that the request describes, if the caller may. */
     Entity create(EntityKind kind, Entity.Details details) throws IamException {
-        Entity entity = fresh(kind, parameters.path("Path").orElse("/"), parameters.name(kind), details);
+        Entity entity = newEntity(kind, parameters.path("Path").orElse("/"), parameters.name(kind), details);
         claimName(entity);
         requireAtMost(account.all(kind).count() + 1, kind.maxCount(),
                 "entities of the kind " + kind.noun() + " in one account");
@@ -107,9 +107,9 @@ final class ActionCall {
     /** Requires that the entity's name is free, and that the caller may use it. */
     void claimName(Entity entity) throws IamException {
         EntityKind kind = entity.kind();
-        if (entity.name().length() > kind.maxName()) {
+        if (entity.name().length() > kind.maxNameLength()) {
             throw ActionParameters
-                    .invalid("The name of a " + kind.noun() + " has at most " + kind.maxName() + " characters.");
+                    .invalid("The name of a " + kind.noun() + " has at most " + kind.maxNameLength() + " characters.");
         }
         authorise(account.arn(entity));
         if (account.byName(kind, entity.name()).filter(other -> !other.id().equals(entity.id())).isPresent()) {
@@ -118,7 +118,7 @@ final class ActionCall {
         }
     }
 
-    private Entity fresh(EntityKind kind, String path, String name, Entity.Details details) {
+    private Entity newEntity(EntityKind kind, String path, String name, Entity.Details details) {
         return new Entity(kind, random.id(kind.idPrefix()), name, path, now, Map.of(), Map.of(), Set.of(), details);
     }
 
@@ -127,7 +127,7 @@ final class ActionCall {
     }
 
     Map<String, ?> put(Entity entity) throws IamException {
-        requireOwn(entity);
+        requireNotBuiltIn(entity);
         if (entity.kind() == EntityKind.POLICY
                 && account.referringTo(entity).anyMatch(holder -> holder.details() instanceof Entity.Role role
                         && Authenticator.weaker(role.access(), access()) != role.access())) {
@@ -142,12 +142,12 @@ final class ActionCall {
     }
 
     Map<String, ?> remove(Entity entity) throws IamException {
-        requireOwn(entity);
+        requireNotBuiltIn(entity);
         change = store -> store.remove(account, entity);
         return NO_RESULT;
     }
 
-    private static void requireOwn(Entity entity) throws IamException {
+    private static void requireNotBuiltIn(Entity entity) throws IamException {
         if (BuiltInPolicies.ALL.containsKey(entity.id())) {
             throw new IamException(Code.ACCESS_DENIED, "A built-in policy cannot be changed; create your own.");
         }

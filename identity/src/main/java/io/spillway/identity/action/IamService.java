@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class IamService implements IamApi {
     private static final Logger LOG = LoggerFactory.getLogger(IamService.class);
     /** Each retry means that another node has changed the same account. */
-    private static final int ATTEMPTS = 20;
+    private static final int MAX_ATTEMPTS = 20;
     /** The parameters that the audit log may show. */
-    private static final Set<String> NAMES = Set.of("UserName", "NewUserName", "GroupName", "NewGroupName", "RoleName",
+    private static final Set<String> AUDITED_PARAMETERS = Set.of("UserName", "NewUserName", "GroupName", "NewGroupName", "RoleName",
             "PolicyName", "PolicyArn", "VersionId", "AccessKeyId", "Status");
 
     private final EntityStore store;
@@ -42,7 +42,7 @@ public final class IamService implements IamApi {
     private final RandomText random;
     private final InstantSource clock;
     /** Serializes the changes on this node, so that they do not conflict. */
-    private final ReentrantLock changing = new ReentrantLock(true);
+    private final ReentrantLock changeLock = new ReentrantLock(true);
     private volatile @Nullable IamActions actions;
 
     /** Receives audit and metrics events. No argument holds a secret. */
@@ -50,10 +50,10 @@ public final class IamService implements IamApi {
         /** Whether the audit log can take a line; if not, changes are refused. */
         boolean canAudit();
 
-        void changed(String who, String action, Map<String, String> subject, String client);
+        void onChange(String who, String action, Map<String, String> subject, String client);
 
         /** @param action the name of a supported action, or {@code unknown} */
-        void ended(String action, int status);
+        void onRequestEnd(String action, int status);
     }
 
     public IamService(EntityStore store, Authenticator authenticator, SingleSignOn providers, Observer observer,
@@ -70,10 +70,10 @@ public final class IamService implements IamApi {
     public Map<String, ?> perform(IamApi.Request request) throws IamException {
         try {
             Map<String, ?> result = dispatch(request);
-            observer.ended(request.action(), 200);
+            observer.onRequestEnd(request.action(), 200);
             return result;
         } catch (IamException e) {
-            observer.ended(e.code() == Code.INVALID_ACTION ? "unknown" : request.action(), e.code().status());
+            observer.onRequestEnd(e.code() == Code.INVALID_ACTION ? "unknown" : request.action(), e.code().status());
             throw e;
         }
     }
@@ -93,18 +93,18 @@ public final class IamService implements IamApi {
             case "GetSessionToken" -> sts.sessionToken(caller(request));
             case "AssumeRole" -> {
                 Caller caller = caller(request);
-                yield assumed(request, described(caller), sts.assumeRole(caller));
+                yield logAssumedRole(request, describeCaller(caller), sts.assumeRole(caller));
             }
             case "AssumeRoleWithWebIdentity" -> {
                 ExternalUser user = providers.oidc()
                         .verify(sts.parameters.required("WebIdentityToken", ".{4,20000}").strip());
-                yield assumed(request, user.name(), sts.assumeRole(user));
+                yield logAssumedRole(request, user.name(), sts.assumeRole(user));
             }
             case "AssumeRoleWithLDAPIdentity" -> {
                 ExternalUser user = providers.ldap().authenticateFrom(request.client(),
                         sts.parameters.required("LDAPUsername", ".+"),
                         sts.parameters.required("LDAPPassword", ".+"));
-                yield assumed(request, user.name(), sts.assumeRole(user));
+                yield logAssumedRole(request, user.name(), sts.assumeRole(user));
             }
             case String name -> name.startsWith("Get") || name.startsWith("List")
                     ? attempt(request, action(name))
@@ -113,13 +113,13 @@ public final class IamService implements IamApi {
     }
 
     /** Names the key behind a session too, so that a search for a leaked key finds what its sessions did. */
-    private static String described(Caller caller) {
+    private static String describeCaller(Caller caller) {
         return caller.arn() + " (" + caller.key().id()
                 + (caller.session().isPresent() ? ", from " + caller.sources() : "") + ")";
     }
 
     /** Logs a role assumption. It stays out of the audit log, where busy clients would displace the changes. */
-    private static Map<String, ?> assumed(IamApi.Request request, String who, Map<String, ?> result) {
+    private static Map<String, ?> logAssumedRole(IamApi.Request request, String who, Map<String, ?> result) {
         LOG.info("{} assumed the role {} as {} from {}", who, request.parameters().get("RoleArn"),
                 request.parameters().get("RoleSessionName"), request.client());
         return result;
@@ -138,22 +138,22 @@ public final class IamService implements IamApi {
 
     private Map<String, ?> change(IamApi.Request request, ActionCall.Action action) throws IamException {
         Caller caller = caller(request);
-        changing.lock();
+        changeLock.lock();
         try {
             if (!observer.canAudit()) {
                 throw new IamException(Code.UNAVAILABLE, "The audit log cannot be written fast enough; try again.");
             }
             Map<String, ?> result = attempt(request, action);
             Map<String, String> subject = new TreeMap<>(request.parameters());
-            subject.keySet().retainAll(NAMES);
+            subject.keySet().retainAll(AUDITED_PARAMETERS);
             if (result.get("AccessKey") instanceof Map<?, ?> created) {
                 subject.put("AccessKeyId", String.valueOf(created.get("AccessKeyId")));
             }
-            observer.changed(described(caller), "iam:" + request.action(), subject,
+            observer.onChange(describeCaller(caller), "iam:" + request.action(), subject,
                     request.client());
             return result;
         } finally {
-            changing.unlock();
+            changeLock.unlock();
         }
     }
 
@@ -183,7 +183,7 @@ public final class IamService implements IamApi {
     }
 
     private Map<String, ?> attempt(ActionCall.Action action, Snapshot snapshot) throws IamException {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             ActionCall call = snapshot.take();
             Map<String, ?> result = action.perform(call);
             if (call.commit(store)) {

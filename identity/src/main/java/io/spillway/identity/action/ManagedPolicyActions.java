@@ -77,7 +77,7 @@ final class ManagedPolicyActions {
 
     static Map<String, ?> getVersion(ActionCall call) throws IamException {
         Entity.Policy policy = call.resource(EntityKind.POLICY).policy();
-        Entity.Version version = named(call, policy);
+        Entity.Version version = requestedVersion(call, policy);
         Map<String, Object> view = new HashMap<>(view(policy, version));
         view.put("Document", EntityViews.document(version.document()));
         return Map.of("PolicyVersion", view);
@@ -94,13 +94,13 @@ final class ManagedPolicyActions {
         Entity entity = call.resource(EntityKind.POLICY);
         Entity.Policy old = entity.policy();
         return call.put(entity.with(
-                new Entity.Policy(old.description(), old.versions(), named(call, old).number(), old.lastVersion())));
+                new Entity.Policy(old.description(), old.versions(), requestedVersion(call, old).number(), old.lastVersion())));
     }
 
     static Map<String, ?> deleteVersion(ActionCall call) throws IamException {
         Entity entity = call.resource(EntityKind.POLICY);
         Entity.Policy old = entity.policy();
-        int number = named(call, old).number();
+        int number = requestedVersion(call, old).number();
         if (number == old.defaultVersion()) {
             throw new IamException(Code.DELETE_CONFLICT,
                     "The default version cannot be deleted; make another the default, or delete the policy.");
@@ -112,12 +112,12 @@ final class ManagedPolicyActions {
 
     private static Entity.Version newVersion(ActionCall call, int number) throws IamException {
         String document = call.parameters.document("PolicyDocument");
-        ActionCall.requirePolicySize(List.of(document), EntityKind.POLICY.maxPolicy(), "a managed policy");
+        ActionCall.requirePolicySize(List.of(document), EntityKind.POLICY.maxPolicyChars(), "a managed policy");
         AccessPolicy _ = ParsedPolicies.identity("managed policy", document);
         return new Entity.Version(number, document, call.now);
     }
 
-    private static Entity.Version named(ActionCall call, Entity.Policy policy) throws IamException {
+    private static Entity.Version requestedVersion(ActionCall call, Entity.Policy policy) throws IamException {
         String id = call.parameters.required("VersionId", "v\\d{1,9}");
         return policy.versions().stream().filter(version -> id.equals("v" + version.number())).findAny()
                 .orElseThrow(() -> ActionCall.missing("The policy version " + id));

@@ -22,7 +22,7 @@ record PermissionActions(EntityKind kind) {
         AccessPolicy _ = ParsedPolicies.identity(name, document);
         Map<String, String> inline = new HashMap<>(entity.inline());
         inline.put(name, document);
-        ActionCall.requirePolicySize(inline.values(), kind.maxPolicy(), "the inline policies of a " + kind.noun());
+        ActionCall.requirePolicySize(inline.values(), kind.maxPolicyChars(), "the inline policies of a " + kind.noun());
         return call.put(entity.withInline(inline));
     }
 

@@ -13,7 +13,7 @@ import io.spillway.policy.access.AccessPolicy;
 final class RoleActions {
     private static final int HOUR = 3600;
     /** This is AWS's highest quota for the size of a trust policy. */
-    private static final int MAX_TRUST = 4096;
+    private static final int MAX_TRUST_POLICY_CHARS = 4096;
 
     private RoleActions() {}
 
@@ -57,7 +57,7 @@ final class RoleActions {
 
     private static String trust(ActionCall call, String parameter) throws IamException {
         String document = call.parameters.document(parameter);
-        ActionCall.requirePolicySize(List.of(document), MAX_TRUST, "a trust policy");
+        ActionCall.requirePolicySize(List.of(document), MAX_TRUST_POLICY_CHARS, "a trust policy");
         AccessPolicy _ = ParsedPolicies.trust(document);
         return document;
     }

@@ -63,7 +63,7 @@ final class StsCall {
                     "GetSessionToken needs a long-term access key, not session credentials.");
         }
         Instant end = caller
-                .limit(now.plusSeconds(parameters.number("DurationSeconds", MIN_SECONDS, 36 * HOUR, 12 * HOUR)));
+                .capExpiry(now.plusSeconds(parameters.number("DurationSeconds", MIN_SECONDS, 36 * HOUR, 12 * HOUR)));
         parameters.requireAllRead();
         return Map.of("Credentials",
                 view(authenticator.issue(caller.key(), new SessionClaims(random.id(Authenticator.SESSION_PREFIX),
@@ -75,7 +75,7 @@ final class StsCall {
                 .ifPresent(id -> authoriser.set("sts:ExternalId", id));
         Target target = target(caller.arn(), caller.key().account().namespace()::contains);
         authoriser.requireTrust(caller, target.account, target.role);
-        return issue(target, caller.limit(end(target)), caller.sources(), Map.of());
+        return issue(target, caller.capExpiry(sessionExpiry(target)), caller.sources(), Map.of());
     }
 
     Map<String, ?> assumeRole(ExternalUser user) throws IamException {
@@ -84,7 +84,7 @@ final class StsCall {
         authoriser.requireTrust(user, target.account, target.role);
         Map<String, List<String>> keys = new HashMap<>(user.sessionKeys());
         keys.put("aws:federatedprovider", List.of(user.providerArn(target.account.name())));
-        Map<String, Object> result = new HashMap<>(issue(target, end(target), List.of(), keys));
+        Map<String, Object> result = new HashMap<>(issue(target, sessionExpiry(target), List.of(), keys));
         result.put("Provider", user.providerArn(target.account.name()));
         user.claim("sub").ifPresent(subject -> result.put("SubjectFromWebIdentityToken", subject));
         user.claim("aud").ifPresent(audience -> result.put("Audience", audience));
@@ -102,7 +102,7 @@ final class StsCall {
                 name);
     }
 
-    private Instant end(Target target) throws IamException {
+    private Instant sessionExpiry(Target target) throws IamException {
         return now.plusSeconds(
                 parameters.number("DurationSeconds", MIN_SECONDS, target.role.role().maxSessionSeconds(), HOUR));
     }

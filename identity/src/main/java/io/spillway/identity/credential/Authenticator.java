@@ -39,7 +39,7 @@ public final class Authenticator implements AccessKeys {
     public static final String KEY_PREFIX = "SPWU";
     public static final String SESSION_PREFIX = "SPWT";
     /** Leaves room in the 8 KiB that proxies allow a header or URL. */
-    private static final int MAX_TOKEN = 6000;
+    private static final int MAX_TOKEN_CHARS = 6000;
 
     private final SealedAccessKeys accountKeys;
     private final EntityStore store;
@@ -86,7 +86,7 @@ public final class Authenticator implements AccessKeys {
         }
         store.awaitRecent();
         try {
-            Optional<AccessKey> known = known(id, token);
+            Optional<AccessKey> known = findLocally(id, token);
             if (known.isPresent()) {
                 return known;
             }
@@ -94,18 +94,18 @@ public final class Authenticator implements AccessKeys {
             // The key or role may have just been created on another node.
         }
         store.awaitCurrent();
-        return known(id, token);
+        return findLocally(id, token);
     }
 
-    private Optional<AccessKey> known(String id, Optional<Secret> token) throws IamException {
-        return token.isPresent() ? Optional.of(session(id, token.get()).key()) : longTerm(id).map(Caller::key);
+    private Optional<AccessKey> findLocally(String id, Optional<Secret> token) throws IamException {
+        return token.isPresent() ? Optional.of(session(id, token.get()).key()) : findLongTermKey(id).map(Caller::key);
     }
 
     /** Resolves credentials by what this node knows; the read barrier is the caller's. */
     public Caller resolve(IamApi.Signer signer) throws IamException {
         return signer.sessionToken().isPresent()
                 ? session(signer.accessKeyId(), signer.sessionToken().get())
-                : longTerm(signer.accessKeyId()).orElseThrow(Authenticator::invalid);
+                : findLongTermKey(signer.accessKeyId()).orElseThrow(Authenticator::invalid);
     }
 
     /** A user, or a session of a role, for explaining what it may do. It has no credentials. */
@@ -169,14 +169,14 @@ public final class Authenticator implements AccessKeys {
     private static Issued sign(String issuer, Secret secret, SessionClaims claims) throws IamException {
         var token = new SessionToken(issuer, StoredJson.encode(claims));
         Secret signed = token.signedWith(secret);
-        if (signed.reveal().length() > MAX_TOKEN) {
-            throw new IamException(Code.TOKEN_TOO_LARGE, "The session token would exceed " + MAX_TOKEN
+        if (signed.reveal().length() > MAX_TOKEN_CHARS) {
+            throw new IamException(Code.TOKEN_TOO_LARGE, "The session token would exceed " + MAX_TOKEN_CHARS
                     + " characters; shorten the session policy or the chain of roles.");
         }
         return new Issued(claims, token.secretKey(secret), signed);
     }
 
-    private Optional<Caller> longTerm(String id) throws IamException {
+    private Optional<Caller> findLongTermKey(String id) throws IamException {
         Optional<EntityStore.OwnedKey> found = store.key(id).filter(owned -> owned.key().active());
         if (found.isEmpty()) {
             Optional<AccessKey> own = accountKeys.find(id);
@@ -217,7 +217,7 @@ public final class Authenticator implements AccessKeys {
             return roleSession(role, verify(id, text, token, role.secret()), token);
         }
         // The key's holder can sign such a token too, so no claim in it may grant anything.
-        Caller parent = longTerm(token.issuer()).orElseThrow(Authenticator::invalid);
+        Caller parent = findLongTermKey(token.issuer()).orElseThrow(Authenticator::invalid);
         AccessKey key = parent.key();
         SessionClaims said = verify(id, text, token, key.secret());
         var claims = new SessionClaims(id, said.issued(), said.expires(), "", List.of(), "", List.of(), Map.of());
@@ -254,10 +254,10 @@ public final class Authenticator implements AccessKeys {
             if (isRole(source)) {
                 OwnedRole chained = role(source);
                 access = weaker(access, chained.entity.role().access());
-                lineage = lineage.and(chained.origin());
+                lineage = lineage.merge(chained.origin());
             } else {
-                origin = Optional.of(longTerm(source).orElseThrow(Authenticator::invalid));
-                lineage = lineage.and(origin.get().key().principal().lineage(clock.instant().getEpochSecond()));
+                origin = Optional.of(findLongTermKey(source).orElseThrow(Authenticator::invalid));
+                lineage = lineage.merge(origin.get().key().principal().lineage(clock.instant().getEpochSecond()));
             }
         }
         KeyRights cap = origin.map(caller -> caller.key().rights()).orElse(KeyRights.ALL);

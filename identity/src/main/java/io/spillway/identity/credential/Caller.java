@@ -34,7 +34,7 @@ public record Caller(AccessKey key, String arn, String userId, Optional<Entity> 
     }
 
     /** Caps the expiry of derived credentials at the expiry of these credentials. */
-    public Instant limit(Instant wanted) {
+    public Instant capExpiry(Instant wanted) {
         return Stream.concat(keyEnd.stream(), session.stream().map(claims -> Instant.ofEpochSecond(claims.expires())))
                 .filter(wanted::isAfter).min(Comparator.naturalOrder()).orElse(wanted);
     }

@@ -15,8 +15,8 @@ import io.spillway.policy.access.AccessPolicy;
 import io.spillway.policy.access.MalformedPolicyException;
 /** Parses policy documents, and caches the results because every request of a user or session needs them. */
 public final class ParsedPolicies {
-    private static final int CAPACITY = 1 << 20;
-    private static final Cache<Source, AccessPolicy> CACHE = Caffeine.newBuilder().maximumWeight(CAPACITY)
+    private static final int MAX_CACHED_CHARS = 1 << 20;
+    private static final Cache<Source, AccessPolicy> CACHE = Caffeine.newBuilder().maximumWeight(MAX_CACHED_CHARS)
             .<Source, AccessPolicy>weigher((source, _) -> source.name().length() + source.document().length()).build();
 
     private record Source(String name, String document, AccessPolicy.Kind kind) {}

@@ -15,7 +15,7 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.identity.store.EntityStore;
@@ -36,9 +36,9 @@ public final class ShareLinks {
     /** Tenants create links, and every node stores them. */
     private static final int MAX_PER_ACCOUNT = 1000;
     /** Each deletion costs a commit. Pruning several expired links per new link keeps the table shrinking. */
-    private static final int PRUNED_AT_ONCE = 4;
+    private static final int MAX_PRUNED_PER_ADD = 4;
 
-    private final KeptTexts texts;
+    private final StateStore texts;
     private final FormatLevels levels;
     private final EntityStore barrier;
     private final SecureRandom random;
@@ -47,7 +47,7 @@ public final class ShareLinks {
     /** @param account and {@code accessKeyId} are the signer's */
     public record Link(String id, String bucket, String key, String account, String accessKeyId, Instant expires) {}
 
-    public ShareLinks(KeptTexts texts, FormatLevels levels, EntityStore barrier, SecureRandom random,
+    public ShareLinks(StateStore texts, FormatLevels levels, EntityStore barrier, SecureRandom random,
             InstantSource clock) {
         this.texts = texts;
         this.levels = levels;
@@ -70,7 +70,7 @@ public final class ShareLinks {
             throw new IamException(IamException.Code.VALIDATION, "account " + link.account + " has " + MAX_PER_ACCOUNT
                     + " share links, which is the limit; revoke some");
         }
-        for (Link expired : stored.stream().filter(other -> !isValid(other)).limit(PRUNED_AT_ONCE).toList()) {
+        for (Link expired : stored.stream().filter(other -> !isValid(other)).limit(MAX_PRUNED_PER_ADD).toList()) {
             revoke(expired);
         }
         ROWS.in(texts).put(link.id, link);
@@ -86,7 +86,7 @@ public final class ShareLinks {
     }
 
     /** Wraps a key lookup so that it also resolves link IDs. */
-    public AccessKeys over(AccessKeys keys) {
+    public AccessKeys withLinkAliases(AccessKeys keys) {
         return new AccessKeys() {
             @Override
             public Optional<AccessKey> find(String id) {

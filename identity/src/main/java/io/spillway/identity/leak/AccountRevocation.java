@@ -32,7 +32,7 @@ final class AccountRevocation {
     private final Leak leak;
     private final AccountEntities account;
     private final RandomText random;
-    private final Map<String, Entity> left;
+    private final Map<String, Entity> remaining;
     private final Map<String, EntityAuthors> authors = new HashMap<>();
     private final List<Finding> findings = new ArrayList<>();
 
@@ -40,7 +40,7 @@ final class AccountRevocation {
         this.leak = leak;
         this.account = account;
         this.random = random;
-        this.left = new HashMap<>(account.entities());
+        this.remaining = new HashMap<>(account.entities());
         // Each kind follows those that refer to it.
         Stream.of(EntityKind.ROOT, EntityKind.USER, EntityKind.ROLE, EntityKind.GROUP, EntityKind.POLICY)
                 .flatMap(account::all)
@@ -52,7 +52,7 @@ final class AccountRevocation {
     }
 
     boolean commit(EntityStore store) throws IamException {
-        return store.reduce(account, left, authors);
+        return store.reduce(account, remaining, authors);
     }
 
     private String name(Part part) {
@@ -102,7 +102,7 @@ final class AccountRevocation {
                 parts.put(Part.OTHER, "");
             }
             parts.forEach((part, value) -> {
-                Authorship of = recorded.of(part).verified(value, leak.now());
+                Authorship of = recorded.of(part).checkedAgainst(value, leak.now());
                 if (leak.wrote(of) || (part.equals(Part.OTHER) && leak.touched(of))) {
                     entity = revoke(part, value);
                 } else if (leak.touched(of)) {
@@ -122,14 +122,14 @@ final class AccountRevocation {
                         random.secret(), role.access()));
                 // Later sessions are not the key's, so a repeated revocation leaves them alone.
                 records.computeIfPresent(Part.TRUST, (_, of) -> new Authorship(of.digest(),
-                        leak.wrote(of) ? of.last().suspected() : of.last(), of.earlier().suspected()));
+                        leak.wrote(of) ? of.last().asSuspected() : of.last(), of.earlier().asSuspected()));
             }
             if (leak.wrote(recorded.of(Part.ENTITY)) && !isUsedByOthers()) {
                 found.removeIf(finding -> !finding.isRevocable());
                 found.addFirst(new Finding(State.REVOCABLE, arn, "the whole " + entity.kind().noun()));
-                left.remove(entity.id());
+                remaining.remove(entity.id());
             } else {
-                left.put(entity.id(), entity);
+                remaining.put(entity.id(), entity);
                 authors.put(entity.id(), new EntityAuthors(records));
             }
             findings.addAll(found);
@@ -139,7 +139,7 @@ final class AccountRevocation {
             return switch (entity.details()) {
                 case Entity.User user -> !user.keys().isEmpty();
                 case Entity.Role _ -> !leak.wrote(recorded.of(Part.TRUST));
-                case Entity.Group _,Entity.Policy _ -> left.values().stream()
+                case Entity.Group _,Entity.Policy _ -> remaining.values().stream()
                         .anyMatch(other -> other.groups().contains(entity.id())
                                 || other.attached().contains(entity.id()));
             };
@@ -180,7 +180,7 @@ final class AccountRevocation {
 
         private String reduced(Part part, String document, String empty) {
             Optional<String> rest = Leak.withoutAllows(arn, name(part), document, found);
-            records.put(part, Authorship.NONE.rewritten(rest.orElse(empty),
+            records.put(part, Authorship.NONE.withNewValue(rest.orElse(empty),
                     rest.isPresent() ? recorded.of(part).last() : Lineage.NONE));
             return rest.orElse(empty);
         }

@@ -14,19 +14,19 @@ import io.spillway.identity.store.StoredJson;
 /** A key that was in the wrong hands since some time, and the rules that IAM and bucket policies share. */
 record Leak(String key, Instant since, long now) {
     boolean wrote(Authorship authors) {
-        return authors.last().has(key, since);
+        return authors.last().hasActedSince(key, since);
     }
 
     boolean touched(Authorship authors) {
-        return wrote(authors) || authors.earlier().has(key, since);
+        return wrote(authors) || authors.earlier().hasActedSince(key, since);
     }
 
     boolean isSuspected(Authorship authors) {
-        return authors.last().suspects(key, since) || authors.earlier().suspects(key, since);
+        return authors.last().mayHaveActedSince(key, since) || authors.earlier().mayHaveActedSince(key, since);
     }
 
     boolean isUnknown(Authorship authors) {
-        return authors.last().has(Lineage.UNKNOWN, since) || authors.earlier().has(Lineage.UNKNOWN, since);
+        return authors.last().hasActedSince(Lineage.UNKNOWN, since) || authors.earlier().hasActedSince(Lineage.UNKNOWN, since);
     }
 
     static Finding suspected(String subject, String what, String document) {

@@ -99,7 +99,7 @@ public final class LeakedKeys {
     private void disable(NamespaceName namespace, String id) throws IamException {
         if (accountKey(namespace, id).isPresent()) {
             try {
-                keys.endAt(id, Optional.of(clock.instant()));
+                keys.disableAt(id, Optional.of(clock.instant()));
             } catch (IllegalArgumentException e) {
                 throw new IamException(Code.DELETE_CONFLICT, "nothing was revoked: " + e.getMessage());
             }
@@ -183,7 +183,7 @@ public final class LeakedKeys {
     }
 
     private void plan(Leak leak, ContainerEntry bucket, List<Step> steps) {
-        String arn = "arn:aws:s3:::" + bucket.name().local();
+        String arn = "arn:aws:s3:::" + bucket.name().localName();
         Map<String, String> documents;
         try {
             documents = directory.documents().documents(bucket.ref());
@@ -227,7 +227,7 @@ public final class LeakedKeys {
             throws ObjectStoreException {
         directory.documents().setDocument(bucket.ref(), kind, rest);
         directory.documents().setDocument(bucket.ref(), kind + Authorship.SUFFIX,
-                rest.map(denials -> Authorship.NONE.rewritten(denials, authors.last()).encode()));
+                rest.map(denials -> Authorship.NONE.withNewValue(denials, authors.last()).encode()));
         return true;
     }
 }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /** Tells clients only that a provider failed, and logs the cause at most every ten seconds, since anyone can provoke it. */
 final class ProviderFailures {
     private static final Logger LOG = LoggerFactory.getLogger(ProviderFailures.class);
-    private static final Duration QUIET = Duration.ofSeconds(10);
+    private static final Duration MIN_LOG_INTERVAL = Duration.ofSeconds(10);
 
     private final URI provider;
     private final InstantSource clock;
@@ -24,7 +24,7 @@ final class ProviderFailures {
     }
 
     synchronized IamException of(Exception cause) {
-        if (clock.instant().isAfter(logged.plus(QUIET))) {
+        if (clock.instant().isAfter(logged.plus(MIN_LOG_INTERVAL))) {
             logged = clock.instant();
             LOG.warn("the identity provider {} cannot be used; check that it runs, and the settings for it: {}",
                     provider, cause.toString());

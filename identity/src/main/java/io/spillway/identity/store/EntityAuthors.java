@@ -62,7 +62,7 @@ public record EntityAuthors(Map<Part, Authorship> parts) {
     /** What the credentials of a key or trust policy pass on. Earlier authors are only suspected, since the last edit may have been a repair. */
     public Lineage origin(Part part, long created) {
         return parts.containsKey(part)
-                ? of(part).last().and(of(part).earlier().suspected())
+                ? of(part).last().merge(of(part).earlier().asSuspected())
                 : Lineage.of(Lineage.UNKNOWN, created);
     }
 
@@ -74,12 +74,12 @@ public record EntityAuthors(Map<Part, Authorship> parts) {
         present.forEach((part, value) -> {
             String old = former.get(part);
             if (!value.equals(old)) {
-                next.put(part, (old == null ? Authorship.NONE : of(part).verified(old, now)).rewritten(value, author));
+                next.put(part, (old == null ? Authorship.NONE : of(part).checkedAgainst(old, now)).withNewValue(value, author));
             }
         });
         if (!present.keySet().containsAll(former.keySet())
                 || before.filter(old -> !settings(old).equals(settings(after))).isPresent()) {
-            next.put(Part.OTHER, of(Part.OTHER).rewritten("", author));
+            next.put(Part.OTHER, of(Part.OTHER).withNewValue("", author));
         }
         return new EntityAuthors(next);
     }

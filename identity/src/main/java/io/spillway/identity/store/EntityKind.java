@@ -47,12 +47,12 @@ public enum EntityKind {
         return maxCount;
     }
 
-    public int maxName() {
+    public int maxNameLength() {
         return maxName;
     }
 
     /** Characters of all inline policies, or of one version of a managed policy, without white space. */
-    public int maxPolicy() {
+    public int maxPolicyChars() {
         return maxPolicy;
     }
 

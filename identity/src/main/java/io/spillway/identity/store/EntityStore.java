@@ -103,9 +103,9 @@ public final class EntityStore {
         int totalGrowth = growth + authorBytes - bytes(former.encode());
         try {
             if (totalGrowth > 0) {
-                requireRoom("one entity", bytes(document), SealedIdentities.MAX_DOCUMENT_BYTES);
-                requireRoom("one account", account.bytes() + totalGrowth, MAX_ACCOUNT_BYTES);
-                requireRoom("all accounts", accounts().stream().mapToLong(AccountEntities::bytes).sum() + totalGrowth,
+                requireWithinLimit("one entity", bytes(document), SealedIdentities.MAX_DOCUMENT_BYTES);
+                requireWithinLimit("one account", account.bytes() + totalGrowth, MAX_ACCOUNT_BYTES);
+                requireWithinLimit("all accounts", accounts().stream().mapToLong(AccountEntities::bytes).sum() + totalGrowth,
                         MAX_TOTAL_BYTES);
             }
         } catch (IamException full) {
@@ -168,7 +168,7 @@ public final class EntityStore {
         }
     }
 
-    private static void requireRoom(String scope, long bytes, int limit) throws IamException {
+    private static void requireWithinLimit(String scope, long bytes, int limit) throws IamException {
         if (bytes > limit) {
             throw new IamException(Code.LIMIT_EXCEEDED, "The IAM data of " + scope + " may take " + limit / 1024
                     + " KiB; delete unused entities, policies or policy versions.");

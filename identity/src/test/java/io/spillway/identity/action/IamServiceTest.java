@@ -90,12 +90,12 @@ class IamServiceTest implements IamService.Observer {
     }
 
     @Override
-    public void changed(String who, String action, Map<String, String> subject, String client) {
+    public void onChange(String who, String action, Map<String, String> subject, String client) {
         audited.add(action + " " + subject);
     }
 
     @Override
-    public void ended(String action, int status) {}
+    public void onRequestEnd(String action, int status) {}
 
     private Map<String, ?> call(IamApi.Signer signer, String action, Map<String, String> parameters)
             throws IamException {
@@ -285,7 +285,7 @@ class IamServiceTest implements IamService.Observer {
     @Test
     void entitiesFromAnOlderSiteAndWhatTheyCreateAreOfUnknownOrigin() throws Exception {
         IamApi.Signer old = administrator(LEAKED, "old");
-        documents.takeOver(documents.share(_ -> true).orElseThrow(), _ -> true);
+        documents.replaceDocuments(documents.exportDocuments(_ -> true).orElseThrow(), _ -> true);
         administrator(old, "new");
 
         assertThat(revoke(LEAKED, Instant.EPOCH)).hasSize(4).allMatch(line -> line.startsWith("UNKNOWN"));

@@ -62,7 +62,7 @@ final class B2DocumentedBehaviourIT {
         try (B2Buckets buckets = B2Buckets.on(server); CloudStore store = buckets.store(buckets.make())) {
             TargetOwnership.of(store).claim(UUID.randomUUID());
 
-            ProbeReport report = new TargetProbe(store).runReading(_ -> {});
+            ProbeReport report = new TargetProbe(store).runReadOnly(_ -> {});
 
             assertThat(report.usable()).as("%s", report).isTrue();
         }

@@ -32,7 +32,7 @@ final class DirectoryRaceIT {
     @Test
     @Timeout(120)
     void ofProcessesThatPutIfAbsentAtOnceOneWinsEachKey(@TempDir Path root) throws Exception {
-        DirectoryTarget target = new DirectoryTarget(root, DirectoryCloudStore.mark(root), "");
+        DirectoryTarget target = new DirectoryTarget(root, DirectoryCloudStore.initializeTarget(root), "");
         Map<String, Process> processes = new HashMap<>();
         try {
             for (String name : RIVALS) {

@@ -45,7 +45,7 @@ final class TargetsTableIT {
     void theTableOfTargetsIsTrue(LocalStack server, Azurite azurite, @TempDir Path folder) throws Exception {
         List<List<Ability>> targets = new ArrayList<>();
         targets.add(found(new DirectoryCloudStore(
-                new DirectoryTarget(folder, DirectoryCloudStore.mark(folder), ""))));
+                new DirectoryTarget(folder, DirectoryCloudStore.initializeTarget(folder), ""))));
         try (S3Buckets buckets = S3Buckets.on(server)) {
             targets.add(ofDefaults(server, buckets.makeVersioned(), ConditionalWrites.SUPPORTED));
             targets.add(ofDefaults(server, buckets.make(), ConditionalWrites.SUPPORTED));

@@ -60,7 +60,7 @@ class TargetPowerCutIT {
         Map<CloudKey, StoredObject> taken = new ConcurrentHashMap<>();
         try (LoopDisk disk = LoopDisk.make(kind, folder, DISK)) {
             Path root = disk.mountPoint().resolve("target");
-            DirectoryTarget target = new DirectoryTarget(root, DirectoryCloudStore.mark(root), "p/");
+            DirectoryTarget target = new DirectoryTarget(root, DirectoryCloudStore.initializeTarget(root), "p/");
             for (int round = 0; round < rounds; round++) {
                 putUntilTheCut(new DirectoryCloudStore(target, RESUMABLE_FROM), round, taken, disk);
                 disk.mountAgain();

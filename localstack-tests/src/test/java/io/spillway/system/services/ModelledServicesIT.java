@@ -86,7 +86,7 @@ final class ModelledServicesIT {
 
     private static CloudStore readingBack(ModelledService service) {
         return new S3CloudStore(target(service, ""),
-                S3Settings.DEFAULT.with(S3Dialect.parse("no-conditions,no-trailers,no-checksums")), ACCESS);
+                S3Settings.DEFAULT.withDialect(S3Dialect.parse("no-conditions,no-trailers,no-checksums")), ACCESS);
     }
 
     private static StoredObject put(CloudStore store) throws Exception {

@@ -53,12 +53,12 @@ abstract class ServiceContract implements CloudStoreContract, OwnershipContract 
 
         assertThat(S3Detection.dialect(target, access())).hasToString(dialect());
 
-        try (CloudStore there = new S3CloudStore(target, S3Settings.DEFAULT.with(S3Dialect.parse(dialect())),
+        try (CloudStore there = new S3CloudStore(target, S3Settings.DEFAULT.withDialect(S3Dialect.parse(dialect())),
                 access())) {
             assertThat(there.list("", ListCursor.START, 10).items()).isEmpty();
             assertThat(there.uploads("", ListCursor.START, 10).uploads()).isEmpty();
             TargetOwnership.of(there).claim(OURS);
-            assertThat(S3Detection.noted(target, access())).hasToString(dialect());
+            assertThat(S3Detection.readRecordedDialect(target, access())).hasToString(dialect());
         }
     }
 }

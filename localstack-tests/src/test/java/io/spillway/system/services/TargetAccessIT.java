@@ -153,13 +153,13 @@ final class TargetAccessIT {
                 ModelledService other = new ModelledService(ServiceModel.R2)) {
             done(add("upgraded", service, "--credentials", keys));
             S3Target target = place(service, "upgraded");
-            S3Dialect detected = S3Detection.noted(target, ACCESS);
+            S3Dialect detected = S3Detection.readRecordedDialect(target, ACCESS);
             note(target, OUTDATED);
-            assertThat(S3Detection.noted(target, ACCESS)).isEqualTo(OUTDATED);
+            assertThat(S3Detection.readRecordedDialect(target, ACCESS)).isEqualTo(OUTDATED);
 
             done(add("upgraded", service, "--detect"));
 
-            assertThat(S3Detection.noted(target, ACCESS)).isEqualTo(detected);
+            assertThat(S3Detection.readRecordedDialect(target, ACCESS)).isEqualTo(detected);
             assertThat(refused(add("upgraded", other, "--detect"))).contains("location cannot change");
             assertThat(other.requests()).allMatch(request -> request.startsWith("GET ") || request.startsWith("HEAD "));
         }
@@ -184,7 +184,7 @@ final class TargetAccessIT {
 
     /** Writes the marker with this dialect, for another cluster if the place is free. */
     private static void note(S3Target target, S3Dialect dialect) throws Exception {
-        try (S3CloudStore store = new S3CloudStore(target, S3Settings.DEFAULT.with(dialect), ACCESS)) {
+        try (S3CloudStore store = new S3CloudStore(target, S3Settings.DEFAULT.withDialect(dialect), ACCESS)) {
             TargetOwnership ownership = TargetOwnership.of(store);
             ownership.rewrite(ownership.claim(ownership.owner().map(Owner::cluster).orElseGet(UUID::randomUUID)));
         }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.state.StateKind;
-import io.spillway.cluster.api.state.StatePlace;
+import io.spillway.cluster.api.state.StateLocation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,10 +25,10 @@ public final class StateCensus {
         List<String> bucketTables = new ArrayList<>();
         for (StateKind kind : StateKind.values()) {
             switch (kind.place()) {
-                case StatePlace.DataFiles place -> files.addAll(place.names());
-                case StatePlace.Tables place -> tables.addAll(place.names());
-                case StatePlace.BucketTables place -> bucketTables.addAll(place.names());
-                case StatePlace.Rows _ -> {
+                case StateLocation.DataFiles place -> files.addAll(place.names());
+                case StateLocation.Tables place -> tables.addAll(place.names());
+                case StateLocation.BucketTables place -> bucketTables.addAll(place.names());
+                case StateLocation.Rows _ -> {
                 }
             }
         }

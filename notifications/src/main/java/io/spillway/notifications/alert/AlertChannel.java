@@ -4,7 +4,7 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
 
-import io.spillway.notifications.WebhookClient.CheckedAddresses;
+import io.spillway.notifications.WebhookClient.CheckingResolver;
 
 /**
  * A destination for alerts. The component names are stored.
@@ -35,7 +35,7 @@ public record AlertChannel(String name, String url, boolean inside, String from,
             require((from + to + user + password).isEmpty(),
                     "from, to, user and password apply only to e-mail channels");
         }
-        new CheckedAddresses(inside).requirePermitted(uri().getHost());
+        new CheckingResolver(inside).requirePermitted(uri().getHost());
     }
 
     private boolean hasValidUrl() {

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import io.spillway.notifications.WebhookClient;
 import io.spillway.notifications.alert.DeliveryLog.Delivery;
@@ -40,7 +40,7 @@ public final class Alerts {
     private final InstantSource clock;
     private final Feed alarms;
     /** The state of quorum alerts stays in memory, since nothing can be stored without a quorum. */
-    private final Feed quorum = new Feed(new KeptTexts.InMemoryTexts());
+    private final Feed quorum = new Feed(new StateStore.InMemoryStateStore());
 
     /** This node's view of the cluster. */
     public interface Source {
@@ -66,7 +66,7 @@ public final class Alerts {
     public record ChannelStatus(String name, String type, String destination, String problem,
             List<Delivery> deliveries) {}
 
-    public Alerts(ChannelStore channels, KeptTexts texts, Source source, InstantSource clock) {
+    public Alerts(ChannelStore channels, StateStore texts, Source source, InstantSource clock) {
         this.channels = channels;
         this.source = source;
         this.clock = clock;
@@ -139,7 +139,7 @@ public final class Alerts {
         private final Causes causes = new Causes();
         private final DeliveryLog log;
 
-        Feed(KeptTexts texts) {
+        Feed(StateStore texts) {
             log = new DeliveryLog(texts);
         }
 

@@ -19,12 +19,12 @@ final class Causes {
     /** Alarms live in memory, so a new leader needs time to find them again. */
     private static final Duration REDISCOVERY = Duration.ofMinutes(15);
 
-    private final Map<String, Seen> seen = new LinkedHashMap<>();
+    private final Map<String, ObservedAlarm> seen = new LinkedHashMap<>();
     private final Set<String> ended = new HashSet<>();
     private Instant started = Instant.MAX;
     private Instant now = Instant.EPOCH;
 
-    private record Seen(AlarmNotice alarm, Instant first, Instant last) {}
+    private record ObservedAlarm(AlarmNotice alarm, Instant first, Instant last) {}
 
     /** Damage hits objects by the thousand, and their alarms change subject as they are grouped. */
     static String of(AlarmNotice notice) {
@@ -36,7 +36,7 @@ final class Causes {
         now = time;
         started = started.isAfter(now) ? now : started;
         for (AlarmNotice alarm : alarms) {
-            seen.merge(of(alarm), new Seen(alarm, now, now), (old, _) -> new Seen(alarm, old.first(), now));
+            seen.merge(of(alarm), new ObservedAlarm(alarm, now, now), (old, _) -> new ObservedAlarm(alarm, old.first(), now));
         }
         ended.addAll(seen.keySet());
         seen.values().removeIf(cause -> !now.isBefore(cause.last().plus(RESOLVE_AFTER)));
@@ -49,14 +49,14 @@ final class Causes {
 
     /** Once one cause is due, younger ones join its message: they are usually its consequences. */
     List<AlarmNotice> raised(Set<String> reported) {
-        List<Seen> fresh = seen.values().stream().filter(cause -> !reported.contains(of(cause.alarm())))
+        List<ObservedAlarm> fresh = seen.values().stream().filter(cause -> !reported.contains(of(cause.alarm())))
                 .filter(cause -> isDue(cause) || cause.last().equals(now)).toList();
         return fresh.stream().anyMatch(Causes::isDue)
-                ? fresh.stream().map(Seen::alarm).sorted(Comparator.comparing(AlarmNotice::severity)).toList()
+                ? fresh.stream().map(ObservedAlarm::alarm).sorted(Comparator.comparing(AlarmNotice::severity)).toList()
                 : List.of();
     }
 
-    private static boolean isDue(Seen cause) {
+    private static boolean isDue(ObservedAlarm cause) {
         return !cause.last().isBefore(cause.first().plus(RAISE_AFTER));
     }
 

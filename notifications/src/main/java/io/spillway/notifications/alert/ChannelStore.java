@@ -3,7 +3,7 @@ package io.spillway.notifications.alert;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cluster.account.SealedTexts;
+import io.spillway.cluster.account.SealedStateStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.StateKind;
 
@@ -12,9 +12,9 @@ public final class ChannelStore {
     private static final String PREFIX = StateKind.ALERT_CHANNELS.prefix();
     private static final int MAX_CHANNELS = 20;
 
-    private final SealedTexts texts;
+    private final SealedStateStore texts;
 
-    public ChannelStore(SealedTexts texts) {
+    public ChannelStore(SealedStateStore texts) {
         this.texts = texts;
     }
 
@@ -33,10 +33,10 @@ public final class ChannelStore {
         if (names().size() >= MAX_CHANNELS && !names().contains(channel.name())) {
             throw new IllegalArgumentException("the limit is " + MAX_CHANNELS + " alert channels; remove one first");
         }
-        texts.keep(PREFIX + channel.name(), AlertJson.write(channel));
+        texts.save(PREFIX + channel.name(), AlertJson.write(channel));
     }
 
     synchronized void remove(String name) throws ObjectStoreException {
-        texts.forget(PREFIX + name);
+        texts.delete(PREFIX + name);
     }
 }

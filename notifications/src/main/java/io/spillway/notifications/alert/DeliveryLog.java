@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 
@@ -19,7 +19,7 @@ public final class DeliveryLog {
             AlertJson::write);
     private static final int MAX_DELIVERIES = 20;
 
-    private final KeptTexts texts;
+    private final StateStore texts;
     private final Map<String, Entry> unsaved = new ConcurrentHashMap<>();
 
     /** One attempt. The error is empty after a success. */
@@ -28,7 +28,7 @@ public final class DeliveryLog {
     /** The causes that were reported and not yet resolved, and the attempts, newest first. */
     record Entry(Set<String> reported, List<Delivery> deliveries) {}
 
-    DeliveryLog(KeptTexts texts) {
+    DeliveryLog(StateStore texts) {
         this.texts = texts;
     }
 

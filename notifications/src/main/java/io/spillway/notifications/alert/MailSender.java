@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
 
-import io.spillway.notifications.WebhookClient.CheckedAddresses;
+import io.spillway.notifications.WebhookClient.CheckingResolver;
 import jakarta.mail.Message;
 import jakarta.mail.MessagingException;
 import jakarta.mail.SendFailedException;
@@ -46,7 +46,7 @@ final class MailSender {
     /** Returns the server's error if it refused only some recipients. A retry would repeat the message for the others. */
     static Optional<String> send(AlertChannel channel, AlertMessage alert) throws IOException {
         URI server = channel.uri();
-        InetAddress checked = new CheckedAddresses(channel.inside()).resolve(server.getHost())[0];
+        InetAddress checked = new CheckingResolver(channel.inside()).resolve(server.getHost())[0];
         var sockets = new PinnedSocket(checked);
         var deadline = new CompletableFuture<Boolean>().completeOnTimeout(true, DEADLINE_SECONDS, TimeUnit.SECONDS);
         var _ = deadline.thenRun(sockets::close);

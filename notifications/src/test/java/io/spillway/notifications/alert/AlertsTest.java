@@ -13,8 +13,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
-import io.spillway.cluster.account.SealedTexts;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.account.SealedStateStore;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;
 import io.spillway.tier.alarm.Alarm;
@@ -28,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class AlertsTest implements Alerts.Source {
-    private final KeptTexts texts = new KeptTexts.InMemoryTexts();
+    private final StateStore texts = new StateStore.InMemoryStateStore();
     private final List<String> received = new CopyOnWriteArrayList<>();
     private volatile int status = 200;
     private Instant now = Instant.EPOCH;
@@ -68,7 +68,7 @@ class AlertsTest implements Alerts.Source {
         });
         chat.start();
         store = new ChannelStore(
-                new SealedTexts(texts,
+                new SealedStateStore(texts,
                         MasterKey.load(folder.resolve("master.key"), true, MasterKeySource.LOCAL, new SecureRandom())));
         restart();
         alerts.put(channel(true));
@@ -124,7 +124,7 @@ class AlertsTest implements Alerts.Source {
         status = 503;
         pass(120, "node a");
         assertThat(alerts.list().getFirst().problem()).contains("503");
-        assertThat(alerts.list() + " " + texts.all("")).doesNotContain("secret-path");
+        assertThat(alerts.list() + " " + texts.list("")).doesNotContain("secret-path");
         status = 200;
         pass(600, "node a");
         assertThat(received).hasSize(3);

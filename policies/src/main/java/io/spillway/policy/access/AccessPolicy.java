@@ -53,10 +53,10 @@ public record AccessPolicy(List<Statement> statements) {
     }
 
     /** Refuses resources outside the bucket, which a policy copied from another bucket has. */
-    public void requireAbout(String bucket) throws MalformedPolicyException {
+    public void requireResourcesIn(String bucket) throws MalformedPolicyException {
         String arn = "arn:aws:s3:::" + bucket;
         for (Statement statement : statements) {
-            if (statement.lacksObjects()) {
+            if (statement.lacksObjectResource()) {
                 throw new MalformedPolicyException("Action does not apply to any resource(s) in " + statement
                         + "; for objects, use " + arn + "/*");
             }

@@ -97,7 +97,7 @@ final class AccessPolicyParser {
         require(text.matches("\\*|" + ACCOUNT + "|arn:aws:(iam|sts)::" + ACCOUNT
                 + ":(root|(user|role|assumed-role|federated-user)/[^*?]+)"),
                 "Invalid principal in policy: " + text + "; use an account's name, or arn:aws:iam::ACCOUNT:user/NAME");
-        return text.matches(ACCOUNT) ? AccessQuery.root(text) : text;
+        return text.matches(ACCOUNT) ? AccessQuery.rootArn(text) : text;
     }
 
     private Template action(String text) throws MalformedPolicyException {

@@ -17,7 +17,7 @@ public record AccessQuery(String account, List<String> arns, String action, Stri
     }
 
     /** The ARN of an account itself. */
-    public static String root(String account) {
+    public static String rootArn(String account) {
         return "arn:aws:iam::" + account + ":root";
     }
 }

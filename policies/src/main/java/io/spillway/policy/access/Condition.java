@@ -22,7 +22,7 @@ final class Condition {
             + "(String(?:Not)?(?:EqualsIgnoreCase|Equals|Like)|Arn(?:Not)?(?:Equals|Like)|(?:Not)?IpAddress|Bool"
             + "|BinaryEquals|(?:Numeric|Date)(?:(?:Not)?Equals|(?:Less|Greater)Than(?:Equals)?)|^Null$)(IfExists)?");
     /** A fixed value of one of these makes a statement non-public, as in S3. */
-    private static final Set<String> RESTRICTING = Set.of("aws:principalaccount", "aws:principalarn",
+    private static final Set<String> RESTRICTING_KEYS = Set.of("aws:principalaccount", "aws:principalarn",
             "aws:principalorgid", "aws:userid",
             "aws:sourceaccount", "aws:sourcearn", "aws:sourcevpc", "aws:sourcevpce");
 
@@ -41,7 +41,7 @@ final class Condition {
             throw new MalformedPolicyException(
                     "Invalid Condition type: " + operator + "; use one such as StringEquals");
         }
-        this.key = Vocabulary.key(key);
+        this.key = Vocabulary.normaliseKey(key);
         this.values = values;
         written = key + " " + operator;
         comparison = parts.group(2).replace("Not", "");
@@ -50,14 +50,14 @@ final class Condition {
         ifExists = parts.group(3) != null;
         for (Template value : values) {
             try {
-                tests.add(test(value));
+                tests.add(compileTest(value));
             } catch (IllegalArgumentException | DateTimeException _) {
                 throw new MalformedPolicyException("\"" + value + "\" is not a valid value for " + operator);
             }
         }
     }
 
-    private BiPredicate<String, AccessQuery> test(Template value) {
+    private BiPredicate<String, AccessQuery> compileTest(Template value) {
         return switch (comparison) {
             case "StringEquals", "BinaryEquals" ->
                 (given, query) -> value.value(query).filter(given::equals).isPresent();
@@ -68,21 +68,21 @@ final class Condition {
                 require(value.toString().matches("(?i)true|false"));
                 yield (given, _) -> given.equalsIgnoreCase(value.toString());
             }
-            case "IpAddress" -> typed(Network.parse(value.toString())::contains);
+            case "IpAddress" -> falseIfUnparsable(Network.parse(value.toString())::contains);
             default ->
-                comparison.startsWith("Date") ? ordered(Condition::date, value) : ordered(Condition::number, value);
+                comparison.startsWith("Date") ? compileComparison(Condition::parseDate, value) : compileComparison(Condition::parseNumber, value);
         };
     }
 
-    private <T extends Comparable<T>> BiPredicate<String, AccessQuery> ordered(Function<String, T> parse,
+    private <T extends Comparable<T>> BiPredicate<String, AccessQuery> compileComparison(Function<String, T> parse,
             Template value) {
         T bound = parse.apply(value.toString());
         IntPredicate accepted = order -> comparison.contains(order < 0 ? "Less" : order > 0 ? "Greater" : "Equals");
-        return typed(given -> accepted.test(parse.apply(given).compareTo(bound)));
+        return falseIfUnparsable(given -> accepted.test(parse.apply(given).compareTo(bound)));
     }
 
     /** A request's value of another type matches nothing. */
-    private static BiPredicate<String, AccessQuery> typed(Predicate<String> test) {
+    private static BiPredicate<String, AccessQuery> falseIfUnparsable(Predicate<String> test) {
         return (given, _) -> {
             try {
                 return test.test(given);
@@ -92,13 +92,13 @@ final class Condition {
         };
     }
 
-    private static BigDecimal number(String text) {
+    private static BigDecimal parseNumber(String text) {
         // The length is limited because BigDecimal parses in quadratic time.
         require(text.length() <= 64);
         return new BigDecimal(text);
     }
 
-    private static Instant date(String text) {
+    private static Instant parseDate(String text) {
         if (text.matches("[0-9]{5,12}")) {
             return Instant.ofEpochSecond(Long.parseLong(text));
         }
@@ -147,7 +147,7 @@ final class Condition {
             return key.equals("aws:sourceip") && values.stream().map(value -> Network.parse(value.toString()))
                     .allMatch(network -> network.prefix >= network.bits / 4);
         }
-        return RESTRICTING.contains(key) && comparison.matches("(String|Arn).*")
+        return RESTRICTING_KEYS.contains(key) && comparison.matches("(String|Arn).*")
                 && values.stream()
                         .allMatch(value -> value.isFixed() && !value.toString().equalsIgnoreCase("anonymous"));
     }

@@ -44,13 +44,13 @@ public final class Statement {
     }
 
     /** Whether it names the caller itself or everyone. Naming only its account leaves the decision to that account's policies. */
-    public boolean names(AccessQuery query) {
+    public boolean namesCaller(AccessQuery query) {
         return principals.covers(principal -> principal.equals("*") || query.arns().contains(principal));
     }
 
     boolean appliesTo(AccessQuery query) {
         String action = query.action().toLowerCase(Locale.ROOT);
-        return (names(query) || !principals.negated && principals.values.contains(AccessQuery.root(query.account())))
+        return (namesCaller(query) || !principals.negated && principals.values.contains(AccessQuery.rootArn(query.account())))
                 && actions.covers(pattern -> pattern.matches(action, query))
                 && resources.covers(pattern -> pattern.matches(query.resource(), query))
                 && conditions.stream().allMatch(condition -> condition.holds(query));
@@ -61,7 +61,7 @@ public final class Statement {
     }
 
     /** Whether it has only actions on objects, and only a bucket as its resource. */
-    boolean lacksObjects() {
+    boolean lacksObjectResource() {
         return !actions.negated && !resources.negated
                 && resources.values.stream()
                         .allMatch(resource -> resource.isFixed() && !resource.toString().contains("/"))
@@ -76,11 +76,11 @@ public final class Statement {
         return resources.values;
     }
 
-    public String who() {
+    public String describePrincipals() {
         return principals.toString();
     }
 
-    public String what() {
+    public String describeEffect() {
         return (deny ? "deny " : "allow ") + actions + " on " + resources
                 + (conditions.isEmpty()
                         ? ""

@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 /** A policy's text with the wildcards {@code *} and {@code ?}, and variables. A variable's value is never a wildcard. */
 final class Template {
-    private static final int ANY = -1;
-    private static final int ONE = -2;
+    private static final int ANY_CHARACTERS = -1;
+    private static final int ONE_CHARACTER = -2;
     /** Steps for each substituted character, which keeps an expansion under 1 MiB. */
     private static final long EXPANSION_COST = 32;
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^{},]++)(?:, *+'([^']*+)' *+)?}");
@@ -51,7 +51,7 @@ final class Template {
             template.parts.add(new Text(text.substring(end, variable.start())));
             template.parts.add(ESCAPES.contains(name)
                     ? new Variable(name, Optional.of(name))
-                    : new Variable(Vocabulary.key(name), Optional.ofNullable(variable.group(2))));
+                    : new Variable(Vocabulary.normaliseKey(name), Optional.ofNullable(variable.group(2))));
         }
         template.parts.add(new Text(text.substring(end)));
         return template;
@@ -97,7 +97,7 @@ final class Template {
     boolean matches(String value, AccessQuery query) {
         return isFixed()
                 ? text.equals(value)
-                : expand(query, point -> point == '*' ? ANY : point == '?' ? ONE : point)
+                : expand(query, point -> point == '*' ? ANY_CHARACTERS : point == '?' ? ONE_CHARACTER : point)
                         .filter(pattern -> matches(pattern, value.codePoints().toArray(), query.work())).isPresent();
     }
 
@@ -109,10 +109,10 @@ final class Template {
         int resume = 0;
         for (int at = 0; at < value.length;) {
             work.spend(1);
-            if (next < pattern.length && (pattern[next] == ONE || pattern[next] == value[at])) {
+            if (next < pattern.length && (pattern[next] == ONE_CHARACTER || pattern[next] == value[at])) {
                 next++;
                 at++;
-            } else if (next < pattern.length && pattern[next] == ANY) {
+            } else if (next < pattern.length && pattern[next] == ANY_CHARACTERS) {
                 star = next++;
                 resume = at;
             } else if (star >= 0) {
@@ -122,7 +122,7 @@ final class Template {
                 return false;
             }
         }
-        return Arrays.stream(pattern, next, pattern.length).allMatch(point -> point == ANY);
+        return Arrays.stream(pattern, next, pattern.length).allMatch(point -> point == ANY_CHARACTERS);
     }
 
     @Override

@@ -83,7 +83,7 @@ final class Vocabulary {
     }
 
     /** Returns the key in lower case. Keys of other services and of identity providers are not checked. */
-    static String key(String name) throws MalformedPolicyException {
+    static String normaliseKey(String name) throws MalformedPolicyException {
         String key = name.toLowerCase(Locale.ROOT);
         if (!key.contains(":")
                 || (key.startsWith("aws:") || key.startsWith("s3:")) && !KEYS.contains(key.replaceFirst("/.+", "/"))) {

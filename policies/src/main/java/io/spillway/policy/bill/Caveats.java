@@ -24,18 +24,18 @@ import io.spillway.policy.forecast.TrafficLog;
  * @param lines the line items that move or delete something
  * @param versioningKnown whether it is known for every object if an expiry leaves a noncurrent version
  */
-record Caveats(Policy policy, Terms terms, Replay.Result result, List<Line> lines, boolean versioningKnown) {
-    List<Caveat> found() {
-        return Stream.of(about(Figure.MOVED, moved()), about(Figure.DELETED, deleted()), about(Figure.FINISH, finish()),
-                about(Figure.COST, cost())).flatMap(some -> some).toList();
+record Caveats(Policy policy, BillingTerms terms, Replay.Result result, List<LineItem> lines, boolean versioningKnown) {
+    List<Caveat> collect() {
+        return Stream.of(about(Figure.MOVED, moveCaveats()), about(Figure.DELETED, deletionCaveats()), about(Figure.FINISH, finishCaveats()),
+                about(Figure.COST, costCaveats())).flatMap(some -> some).toList();
     }
 
     private static Stream<Caveat> about(Figure figure, List<String> texts) {
         return texts.stream().map(text -> new Caveat(figure, text));
     }
 
-    private List<String> moved() {
-        List<String> found = reads(rule -> !(rule.then() instanceof Action.Expire));
+    private List<String> moveCaveats() {
+        List<String> found = readCaveats(rule -> !(rule.then() instanceof Action.Expire));
         policy.rules().stream().filter(rule -> rule.pressure() != null)
                 .forEach(rule -> found.add(terms.conditions().pressed().isPresent()
                         ? "rule \"" + rule.name()
@@ -44,39 +44,39 @@ record Caveats(Policy policy, Terms terms, Replay.Result result, List<Line> line
         result.unpriced()
                 .forEach(target -> found.add("nothing moves to target " + target
                         + ", which has no prices in the currency of "
-                        + budget() + "; write the budget as a size, or enter them with: spillway target prices set"));
+                        + describeBudget() + "; write the budget as a size, or enter them with: spillway target prices set"));
         if (result.backlog().bytes() > 0 && result.unpriced().isEmpty()) {
-            found.add("of what is due now, " + amount(result.backlog(), "object") + " will still wait "
+            found.add("of what is due now, " + formatAmount(result.backlog(), "object") + " will still wait "
                     + (terms.until().isPresent() ? "at the end" : "after a year"));
         }
-        if (transfers().findAny().isPresent() && terms.growth() instanceof Terms.Growth.None) {
+        if (transfers().findAny().isPresent() && terms.growth() instanceof BillingTerms.Growth.None) {
             found.add("future writes and deletions by clients are unknown, and left out");
         }
         return found;
     }
 
-    private List<String> reads(Predicate<Rule> which) {
+    private List<String> readCaveats(Predicate<Rule> which) {
         return policy.rules().stream().filter(which).filter(
-                rule -> rule.when().asksFor(Facts.ElapsedFact.IDLE) || rule.when().folderDepths().findAny().isPresent())
+                rule -> rule.when().dependsOn(Facts.ElapsedFact.IDLE) || rule.when().folderDepths().findAny().isPresent())
                 .map(rule -> "rule \"" + rule.name() + "\" is counted as if nothing were "
                         + (rule.when().folderDepths().findAny().isPresent() ? "read, added or deleted" : "read")
                         + " from now on; without a recorded read, idle time counts from the write")
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    private List<String> deleted() {
-        List<String> found = reads(rule -> rule.then() instanceof Action.Expire);
+    private List<String> deletionCaveats() {
+        List<String> found = readCaveats(rule -> rule.then() instanceof Action.Expire);
         if (result.hidden().objects() > 0) {
-            found.add("in versioned buckets, " + amount(result.hidden(), "object")
+            found.add("in versioned buckets, " + formatAmount(result.hidden(), "object")
                     + " will only get a delete marker: the bytes stay,"
                     + " and are still billed"
                     + (policy.rules().stream()
-                            .anyMatch(rule -> rule.then() instanceof Action.Expire && rule.when().asksForPlace())
+                            .anyMatch(rule -> rule.then() instanceof Action.Expire && rule.when().dependsOnVersionPosition())
                                     ? ""
                                     : ". No rule of this policy removes old versions; one with object.noncurrentAge would"));
         }
         if (result.locked().objects() > 0) {
-            found.add("object lock delays the deletion of " + amount(result.locked(), "version"));
+            found.add("object lock delays the deletion of " + formatAmount(result.locked(), "version"));
         }
         if (lines.stream().anyMatch(line -> line.action instanceof Action.Expire)) {
             if (!versioningKnown) {
@@ -95,7 +95,7 @@ record Caveats(Policy policy, Terms terms, Replay.Result result, List<Line> line
         return found;
     }
 
-    private List<String> finish() {
+    private List<String> finishCaveats() {
         if (result.finish().isEmpty()) {
             return result.backlog().bytes() > 0
                     ? List.of("the objects that are due now never finish moving under these limits")
@@ -104,7 +104,7 @@ record Caveats(Policy policy, Terms terms, Replay.Result result, List<Line> line
         List<String> limits = transfers().map(line -> terms.conditions().links().apply(line.target).basis()).distinct()
                 .collect(Collectors.toCollection(ArrayList::new));
         if (result.budgetBinds()) {
-            limits.addFirst(budget());
+            limits.addFirst(describeBudget());
         }
         if (!policy.window().equals(Window.ALWAYS)) {
             limits.add("the window " + policy.window());
@@ -118,14 +118,14 @@ record Caveats(Policy policy, Terms terms, Replay.Result result, List<Line> line
         return found;
     }
 
-    private List<String> cost() {
+    private List<String> costCaveats() {
         List<String> found = new ArrayList<>();
         if (transfers().findAny().isPresent()) {
             found.add((terms.readShare() == 0 ? "reads by clients and savings" : "savings")
                     + " from compression are unknown, and left out");
         }
         if (terms.conditions().upkeep().isPresent()
-                && lines.stream().anyMatch(line -> !line.target.equals(Line.HERE))) {
+                && lines.stream().anyMatch(line -> !line.target.equals(LineItem.LOCAL))) {
             found.add(
                     "this includes upkeep: a target gets health checks, listings and backups even while all buckets are idle;"
                             + " a lower tier.audit-requests makes listings rarer");
@@ -138,18 +138,18 @@ record Caveats(Policy policy, Terms terms, Replay.Result result, List<Line> line
         return found;
     }
 
-    private Stream<Line> transfers() {
+    private Stream<LineItem> transfers() {
         return lines.stream().filter(line -> !(line.action instanceof Action.Expire));
     }
 
-    private String budget() {
+    private String describeBudget() {
         return policy.budget().limits().stream().map(Object::toString)
                 .collect(Collectors.joining(" and ", "the budget of ", ""));
     }
 
-    private static String amount(Replay.Amount amount, String noun) {
+    private static String formatAmount(Replay.Amount amount, String noun) {
         long count = Math.round(amount.objects());
         return String.format(Locale.ROOT, "%,d %s%s (%s)", count, noun, count == 1 ? "" : "s",
-                ProtectionCost.size(Math.round(amount.bytes())));
+                ProtectionCost.formatSize(Math.round(amount.bytes())));
     }
 }

@@ -3,9 +3,9 @@ package io.spillway.policy.bill;
 import java.util.Arrays;
 import java.util.List;
 
-import io.spillway.policy.price.Tariff.Stock;
+import io.spillway.policy.price.Tariff.StoredUsage;
 
-/** The average storage used in one location in each month. Times are in the units of {@link Months#passed}. */
+/** The average storage used in one location in each month. Times are in the units of {@link BillingYear#elapsedMonths}. */
 final class Occupancy {
     private static final int REMOTE = 0;
     private static final int BYTES = 1;
@@ -14,30 +14,30 @@ final class Occupancy {
     private static final int OBJECTS = 4;
     private static final int HOME_SMALL = 5;
     private static final int HOME_SMALL_BYTES = 6;
-    /** The first of the stages that {@link io.spillway.policy.price.Tariff.Watched} knows. */
+    /** The first of the stages that {@link io.spillway.policy.price.Tariff.AutoTiering} knows. */
     private static final int UNREAD = 7;
     private static final int QUANTITIES = UNREAD + 2;
 
     /** Each month's changes, prorated for the rest of that month. */
-    private final double[][] broken = new double[Months.COUNT + 1][QUANTITIES];
+    private final double[][] proratedDeltas = new double[BillingYear.COUNT + 1][QUANTITIES];
     /** The changes that apply in full from the start of each month on. */
-    private final double[][] whole = new double[Months.COUNT + 2][QUANTITIES];
+    private final double[][] fullMonthDeltas = new double[BillingYear.COUNT + 2][QUANTITIES];
 
-    void add(Lot lot, double from, double until) {
+    void add(BillableUnits lot, double from, double until) {
         if (until > from) {
             change(lot, from, 1);
             change(lot, until, -1);
         }
     }
 
-    private void change(Lot lot, double at, int sign) {
+    private void change(BillableUnits lot, double at, int sign) {
         int month = (int) at;
         double rest = month + 1 - at;
-        add(broken[month], lot, sign * rest);
-        add(whole[month + 1], lot, sign);
+        add(proratedDeltas[month], lot, sign * rest);
+        add(fullMonthDeltas[month + 1], lot, sign);
     }
 
-    private static void add(double[] sums, Lot lot, double factor) {
+    private static void add(double[] sums, BillableUnits lot, double factor) {
         sums[REMOTE] += lot.remote() * factor;
         sums[BYTES] += lot.bytes() * factor;
         sums[SMALL] += lot.small() * factor;
@@ -48,22 +48,22 @@ final class Occupancy {
     }
 
     /** The bytes of a lot that nobody has read for a stage, and that are large enough to be watched. */
-    void addUnread(int stage, Lot lot, double from, double until) {
+    void addUnread(int stage, BillableUnits lot, double from, double until) {
         if (until > from) {
             double bytes = lot.bytes() - lot.smallBytes();
-            broken[(int) from][UNREAD + stage] += bytes * ((int) from + 1 - from);
-            whole[(int) from + 1][UNREAD + stage] += bytes;
-            broken[(int) until][UNREAD + stage] -= bytes * ((int) until + 1 - until);
-            whole[(int) until + 1][UNREAD + stage] -= bytes;
+            proratedDeltas[(int) from][UNREAD + stage] += bytes * ((int) from + 1 - from);
+            fullMonthDeltas[(int) from + 1][UNREAD + stage] += bytes;
+            proratedDeltas[(int) until][UNREAD + stage] -= bytes * ((int) until + 1 - until);
+            fullMonthDeltas[(int) until + 1][UNREAD + stage] -= bytes;
         }
     }
 
-    void join(Occupancy other) {
-        for (int month = 0; month < broken.length; month++) {
-            plus(broken[month], other.broken[month]);
+    void merge(Occupancy other) {
+        for (int month = 0; month < proratedDeltas.length; month++) {
+            plus(proratedDeltas[month], other.proratedDeltas[month]);
         }
-        for (int month = 0; month < whole.length; month++) {
-            plus(whole[month], other.whole[month]);
+        for (int month = 0; month < fullMonthDeltas.length; month++) {
+            plus(fullMonthDeltas[month], other.fullMonthDeltas[month]);
         }
     }
 
@@ -72,22 +72,22 @@ final class Occupancy {
     }
 
     private double[] sums(int month) {
-        double[] sums = broken[month].clone();
+        double[] sums = proratedDeltas[month].clone();
         for (int earlier = 0; earlier <= month; earlier++) {
-            plus(sums, whole[earlier]);
+            plus(sums, fullMonthDeltas[earlier]);
         }
         return sums;
     }
 
     /** Returns the month's average storage as the objects' source would bill it. */
-    Stock averageAtHome(int month) {
+    StoredUsage averageAtSource(int month) {
         double[] sums = sums(month);
-        return new Stock(sums[OBJECTS], sums[BYTES], sums[HOME_SMALL], sums[HOME_SMALL_BYTES], List.of(0.0, 0.0));
+        return new StoredUsage(sums[OBJECTS], sums[BYTES], sums[HOME_SMALL], sums[HOME_SMALL_BYTES], List.of(0.0, 0.0));
     }
 
-    Stock average(int month) {
+    StoredUsage average(int month) {
         double[] sums = sums(month);
-        return new Stock(sums[REMOTE], sums[BYTES], sums[SMALL], sums[SMALL_BYTES], List.of(sums[UNREAD],
+        return new StoredUsage(sums[REMOTE], sums[BYTES], sums[SMALL], sums[SMALL_BYTES], List.of(sums[UNREAD],
                 sums[UNREAD + 1]));
     }
 }

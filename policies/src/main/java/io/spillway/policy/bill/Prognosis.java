@@ -34,18 +34,18 @@ public record Prognosis(Optional<Instant> finish, Map<String, Replay.Amount> soo
     /** What a figure assumes or leaves out. Every output shows it beside that figure. */
     public record Caveat(Figure figure, String text) {}
 
-    public record UpkeepBill(TrafficLog.Purpose purpose, String target, Bill.Sum sum) {}
+    public record UpkeepBill(TrafficLog.Purpose purpose, String target, Bill.CostSummary sum) {}
 
     /** What the whole policy would cost without upkeep, if one target had these prices. */
-    public record Offer(String target, Tariff prices, Bill.Sum sum) {}
+    public record Offer(String target, Tariff prices, Bill.CostSummary sum) {}
 
     /** Policies share a target's audits and scheduled backups, so those count once, as the busiest policy has them. */
-    static Prognosis joined(List<Prognosis> all) {
+    static Prognosis combine(List<Prognosis> all) {
         Map<List<Object>, UpkeepBill> upkeep = new LinkedHashMap<>();
         all.stream().flatMap(one -> one.upkeep.stream())
                 .forEach(bill -> upkeep.merge(List.of(bill.purpose, bill.target), bill,
                         (one, other) -> one.purpose == TrafficLog.Purpose.COMPACTION
-                                ? new UpkeepBill(one.purpose, one.target, Bill.Sum.of(List.of(one.sum, other.sum)))
+                                ? new UpkeepBill(one.purpose, one.target, Bill.CostSummary.of(List.of(one.sum, other.sum)))
                                 : one.sum.requests() < other.sum.requests() ? other : one));
         return new Prognosis(all.stream().flatMap(one -> one.finish.stream()).max(Comparator.naturalOrder()), Map.of(),
                 all.stream().flatMap(one -> one.caveats.stream()).distinct().toList(), List.copyOf(upkeep.values()),

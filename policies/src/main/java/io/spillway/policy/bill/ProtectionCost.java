@@ -29,10 +29,10 @@ final class ProtectionCost {
 
     private final Policy policy;
     private final Protection protect;
-    private final Terms terms;
+    private final BillingTerms terms;
     private final Optional<Tariff> tariff;
 
-    ProtectionCost(Policy policy, Terms terms) {
+    ProtectionCost(Policy policy, BillingTerms terms) {
         this.policy = policy;
         this.protect = policy.protect();
         this.terms = terms;
@@ -43,19 +43,19 @@ final class ProtectionCost {
      * @param copies what is not in the target yet; empty without a target
      * @param there what is in the target already
      */
-    List<String> notes(Optional<Bill.Sum> copies, Lot there) {
+    List<String> notes(Optional<Bill.CostSummary> copies, BillableUnits there) {
         List<String> notes = new ArrayList<>();
-        copies.ifPresent(sum -> notes.addAll(List.of(storage(sum, there), rounds())));
+        copies.ifPresent(sum -> notes.addAll(List.of(storageNote(sum, there), roundsNote())));
         if (protect.history().isPositive()) {
-            notes.add(history());
+            notes.add(historyNote());
         }
         if (protect.lock()) {
             notes.add(
                     ("locks cannot be taken back: deleted data is billed for up to %s. Each pack takes two more requests"
                             + " when it is written and at intervals of %s, also in an idle bucket; %s")
                             .formatted(
-                                    DurationText.written(protect.history().plus(lockExtension()).plusDays(1)),
-                                    DurationText.written(lockExtension()),
+                                    DurationText.format(protect.history().plus(lockExtension()).plusDays(1)),
+                                    DurationText.format(lockExtension()),
                                     tariff.isPresent()
                                             ? "the totals include these renewals"
                                             : "in an infrequent-access class, the interval is 30 days"));
@@ -64,57 +64,57 @@ final class ProtectionCost {
     }
 
     private Duration lockExtension() {
-        return protect.lockExtension(tariff.filter(prices -> prices.least().days() > 0).isPresent());
+        return protect.lockExtension(tariff.filter(prices -> prices.minimums().days() > 0).isPresent());
     }
 
     /**
      * Prices the lock renewals of the given number of packs over a period. Each takes a HEAD and a PUT in the packs'
      * class.
      */
-    Money renewals(double packs, Duration time) {
+    Money lockRenewalCost(double packs, Duration time) {
         double count = packs * time.toSeconds() / lockExtension().toSeconds();
-        return tariff.filter(_ -> protect.lock()).map(prices -> prices.uploads(count, 0).plus(prices.questions(count)))
+        return tariff.filter(_ -> protect.lock()).map(prices -> prices.uploadCost(count, 0).plus(prices.getRequestCost(count)))
                 .orElse(Money.ZERO);
     }
 
-    private String storage(Bill.Sum copies, Lot there) {
+    private String storageNote(Bill.CostSummary copies, BillableUnits there) {
         String target = protect.target().orElseThrow();
         String what = "protection copies %,d object%s (%s) to target %s".formatted(copies.objects(),
-                copies.objects() == 1 ? "" : "s", size(copies.bytes()), target);
+                copies.objects() == 1 ? "" : "s", formatSize(copies.bytes()), target);
         if (tariff.isEmpty()) {
             return what + ", for which no prices are known; enter them with: spillway target prices set";
         }
-        Money standing = price().standing(Math.round(there.remote()), Math.round(there.bytes()));
+        Money standing = price().existingStorageCost(Math.round(there.remote()), Math.round(there.bytes()));
         return what + ": %s once, and %s for %s in the first month%s. A rule that tiers them there adds nothing%s"
-                .formatted(money(copies.once()), money(copies.months().getFirst().plus(standing)),
+                .formatted(formatMoney(copies.once()), formatMoney(copies.months().getFirst().plus(standing)),
                         protect.lock() ? "storage and locks" : "storage",
-                        there.bytes() > 0 ? ", with the " + size(Math.round(there.bytes())) + " there already" : "",
+                        there.bytes() > 0 ? ", with the " + formatSize(Math.round(there.bytes())) + " there already" : "",
                         policy.rules().stream().anyMatch(Rule::isHold)
                                 ? ". Held objects are not copied"
                                 : "");
     }
 
-    private String rounds() {
+    private String roundsNote() {
         long rounds = MONTH.dividedBy(protect.every());
         return ("with rounds %s apart, each bucket that changes constantly takes %,d requests a month%s; an idle one takes none."
                 + " How often yours change is not known, so totals leave this out").formatted(
-                        DurationText.written(protect.every()), rounds * (UPLOADS_AND_LISTINGS + READS),
-                        tariff.map(prices -> ", or " + cents(prices.uploads((double) rounds * UPLOADS_AND_LISTINGS, 0)
-                                .plus(prices.questions((double) rounds * READS)), prices)).orElse(""));
+                        DurationText.format(protect.every()), rounds * (UPLOADS_AND_LISTINGS + READS),
+                        tariff.map(prices -> ", or " + formatUnitPrice(prices.uploadCost((double) rounds * UPLOADS_AND_LISTINGS, 0)
+                                .plus(prices.getRequestCost((double) rounds * READS)), prices)).orElse(""));
     }
 
-    private String history() {
-        String kept = DurationText.written(protect.history());
-        String local = DurationText.written(protect.target().isEmpty()
+    private String historyNote() {
+        String kept = DurationText.format(protect.history());
+        String local = DurationText.format(protect.target().isEmpty()
                 ? protect.history()
                 : Collections.min(List.of(protect.history(), protect.keepLocal())));
         String there = tariff.map(prices -> {
-            double days = Math.max(protect.history().toMinutes() / (24 * 60.0), prices.least().days());
+            double days = Math.max(protect.history().toMinutes() / (24 * 60.0), prices.minimums().days());
             // Priced as one of many, past the gigabytes that some providers give away.
-            return ", and costs " + cents(price().of((long) TIB).minus(price().uploads((long) TIB))
+            return ", and costs " + formatUnitPrice(price().of((long) TIB).minus(price().uploadCost((long) TIB))
                     .times(GIB / TIB * days / 30), prices) + " in the target"
-                    + (prices.least().days() > protect.history().toDays()
-                            ? ", which bills at least " + prices.least().days() + " days"
+                    + (prices.minimums().days() > protect.history().toDays()
+                            ? ", which bills at least " + prices.minimums().days() + " days"
                             : "");
         }).orElse("");
         return ("with a history of %s, each GiB that clients overwrite or delete stays on the disks for %s%s."
@@ -122,22 +122,22 @@ final class ProtectionCost {
     }
 
     private MovePrice price() {
-        return new MovePrice(tariff.orElseThrow(), terms.layout().in(protect.target().orElseThrow()));
+        return new MovePrice(tariff.orElseThrow(), terms.layout().forTarget(protect.target().orElseThrow()));
     }
 
-    private String money(Money sum) {
-        return sum.text(tariff.orElseThrow().book().currency());
+    private String formatMoney(Money sum) {
+        return sum.format(tariff.orElseThrow().book().currency());
     }
 
     /** A unit price needs more digits than a sum. */
-    private static String cents(Money price, Tariff prices) {
+    private static String formatUnitPrice(Money price, Tariff prices) {
         return price.complete()
                 ? String.format(Locale.ROOT, price.amount() > 0 && price.amount() < 0.1 ? "%.4f %s" : "%,.2f %s",
                         price.amount(), prices.book().currency())
-                : price.text(prices.book().currency());
+                : price.format(prices.book().currency());
     }
 
-    static String size(long bytes) {
+    static String formatSize(long bytes) {
         int power = Math.max(0, (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10);
         return power == 0
                 ? bytes + " B"

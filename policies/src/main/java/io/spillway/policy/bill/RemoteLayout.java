@@ -22,16 +22,16 @@ public record RemoteLayout(long packBytes, int packObjects, long partsFrom, long
         this(packBytes, packObjects, partsFrom, partBytes, Map.of());
     }
 
-    public RemoteLayout but(Map<String, RemoteLayout> targets) {
+    public RemoteLayout withOverrides(Map<String, RemoteLayout> targets) {
         return new RemoteLayout(packBytes, packObjects, partsFrom, partBytes, targets);
     }
 
-    public RemoteLayout in(String target) {
+    public RemoteLayout forTarget(String target) {
         return others.getOrDefault(target, this);
     }
 
     /** Returns a layout without packing. */
-    public static RemoteLayout single(long partsFrom, long partBytes) {
+    public static RemoteLayout unpacked(long partsFrom, long partBytes) {
         return new RemoteLayout(0, 1, partsFrom, partBytes);
     }
 

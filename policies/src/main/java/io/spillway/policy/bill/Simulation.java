@@ -17,11 +17,11 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.bill.Bill.RuleBill;
-import io.spillway.policy.bill.Bill.Sum;
-import io.spillway.policy.bill.Bill.Week;
-import io.spillway.policy.bill.Terms.Growth;
-import io.spillway.policy.due.Outlooks;
-import io.spillway.policy.due.Outlooks.Alike;
+import io.spillway.policy.bill.Bill.CostSummary;
+import io.spillway.policy.bill.Bill.WeeklyMoves;
+import io.spillway.policy.bill.BillingTerms.Growth;
+import io.spillway.policy.due.OutlookCache;
+import io.spillway.policy.due.OutlookCache.ObjectGroup;
 import io.spillway.policy.evaluation.RuleNotices;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.forecast.Cohorts;
@@ -34,49 +34,49 @@ import io.spillway.policy.forecast.Version;
  * threads are joined in one bill.
  */
 public final class Simulation {
-    static final int DAYS_LATELY = 28;
+    static final int TREND_DAYS = 28;
     private static final double WEEKS_IN_YEAR = 365 / 7.0;
     /**
      * Limits the groups that model future objects. Only a policy with very many conditions has more, and those are
      * ignored.
      */
-    private static final int MOST_GROUPS = 10_000;
+    private static final int MAX_GROUPS = 10_000;
 
     private final Policy policy;
-    private final Terms terms;
-    private final Months months;
-    private final Outlooks outlooks;
-    private final Lines lines;
+    private final BillingTerms terms;
+    private final BillingYear months;
+    private final OutlookCache outlooks;
+    private final LineItems lines;
     private final Cohorts cohorts;
     /** Samples that model future objects, by the week in which the samples were written. */
     private final List<Map<Group, Example>> examples = Stream.<Map<Group, Example>>generate(LinkedHashMap::new)
-            .limit(Arrivals.WEEKS).toList();
-    private final Arrivals arrivals;
+            .limit(IngestHistory.WEEKS).toList();
+    private final IngestHistory arrivals;
     private final RuleNotices notices;
     /** Counts the data that already has a protection copy in its target. */
-    private Lot alreadyCopied = Lot.NONE;
+    private BillableUnits alreadyCopied = BillableUnits.NONE;
     private boolean versioningKnown = true;
     private double objects;
     private double bytes;
 
-    private record Group(Alike alike, int sizeClass, boolean versioned) {}
+    private record Group(ObjectGroup alike, int sizeClass, boolean versioned) {}
 
-    private record Example(Version version, Lot lot) {
+    private record Example(Version version, BillableUnits lot) {
         Example plus(Example other) {
             return new Example(version, lot.plus(other.lot));
         }
     }
 
-    public Simulation(Policy policy, Terms terms) {
+    public Simulation(Policy policy, BillingTerms terms) {
         this.policy = policy;
         this.terms = terms;
-        this.months = new Months(terms.from());
-        this.arrivals = new Arrivals(terms.from());
+        this.months = new BillingYear(terms.from());
+        this.arrivals = new IngestHistory(terms.from());
         this.notices = new RuleNotices(policy, terms.from());
-        this.outlooks = new Outlooks(policy);
-        this.lines = new Lines(policy, terms, months);
+        this.outlooks = new OutlookCache(policy);
+        this.lines = new LineItems(policy, terms, months);
         this.cohorts = new Cohorts(policy, terms.conditions(), new Ticks(policy, terms.from(), terms.end()),
-                LongStream.concat(lines.thresholds(), Comparison.thresholds(terms)));
+                LongStream.concat(lines.thresholds(), ProviderComparison.thresholds(terms)));
     }
 
     /** Counts one object. */
@@ -93,7 +93,7 @@ public final class Simulation {
      * @param weight the number of objects that it represents
      */
     public void add(Facts facts, Optional<String> target, Optional<Instant> stays, double weight) {
-        versioningUnknown();
+        markVersioningUnknown();
         add(new Version(facts, target, false, stays.orElse(Instant.MIN), Instant.MIN, false), weight);
     }
 
@@ -103,20 +103,20 @@ public final class Simulation {
         long size = version.size();
         objects += weight;
         bytes += size * weight;
-        Alike alike = outlooks.of(facts);
+        ObjectGroup alike = outlooks.of(facts);
         cohorts.add(version, alike, weight, size * weight, terms.layout().parts(size) * weight, /* expected= */ false);
         notices.add(facts, weight);
         if (version.target().isPresent() && version.target().equals(policy.protect().target())) {
             alreadyCopied = alreadyCopied
-                    .plus(Lot.of(size, terms.layout().in(version.target().get()), 0, 0).times(weight));
+                    .plus(BillableUnits.of(size, terms.layout().forTarget(version.target().get()), 0, 0).times(weight));
         }
         if (size > 0 && facts.place().isCurrent()) {
             int week = arrivals.week(facts.createdKnown().orElseThrow());
             arrivals.add(week, size * weight);
             switch (terms.growth()) {
-                case Growth.Monthly _ -> example(0, alike, version, weight);
-                case Growth.AsLately _ when week < Arrivals.WEEKS -> example(week, alike, version, weight);
-                case Growth.AsLately _,Growth.None _ -> {
+                case Growth.Monthly _ -> addExample(0, alike, version, weight);
+                case Growth.RecentTrend _ when week < IngestHistory.WEEKS -> addExample(week, alike, version, weight);
+                case Growth.RecentTrend _,Growth.None _ -> {
                 }
             }
         }
@@ -128,15 +128,15 @@ public final class Simulation {
     }
 
     /** Notes that an expiry may or may not leave old versions of some objects. */
-    public void versioningUnknown() {
+    public void markVersioningUnknown() {
         versioningKnown = false;
     }
 
-    private void example(int week, Alike alike, Version version, double weight) {
+    private void addExample(int week, ObjectGroup alike, Version version, double weight) {
         Group group = new Group(alike, cohorts.sizeClass(version.size()), version.versioned());
-        if (examples.get(week).size() < MOST_GROUPS || examples.get(week).containsKey(group)) {
+        if (examples.get(week).size() < MAX_GROUPS || examples.get(week).containsKey(group)) {
             examples.get(week).merge(group,
-                    new Example(version, Lot.of(version.size(), terms.layout(), 0, 0).times(weight)), Example::plus);
+                    new Example(version, BillableUnits.of(version.size(), terms.layout(), 0, 0).times(weight)), Example::plus);
         }
     }
 
@@ -146,41 +146,41 @@ public final class Simulation {
     }
 
     /** Adds each week's projected new objects, modelled on the samples. */
-    private void grow(Arrivals all) {
+    private void addProjectedGrowth(IngestHistory all) {
         Map<Group, Example> coming = new LinkedHashMap<>();
-        IntStream.range(0, Arrivals.WEEKS)
-                .filter(week -> !(terms.growth() instanceof Growth.AsLately) || all.isTrend(week))
+        IntStream.range(0, IngestHistory.WEEKS)
+                .filter(week -> !(terms.growth() instanceof Growth.RecentTrend) || all.isTrend(week))
                 .forEach(week -> examples.get(week)
                         .forEach((group, example) -> coming.merge(group, example, Example::plus)));
 
         for (int week = 0; week < WEEKS_IN_YEAR && !coming.isEmpty(); week++) {
             // Writing in mid-week approximates writes spread over the week.
             Instant written = terms.from().plus(Duration.ofHours(168L * week + 84));
-            double factor = factor(week, all);
+            double factor = growthFactor(week, all);
             coming.forEach((group, example) -> cohorts.add(example.version.writtenAt(written), group.alike,
                     example.lot.objects() * factor, example.lot.bytes() * factor, example.lot.parts() * factor,
                     /* expected= */ true));
         }
     }
 
-    private double factor(int week, Arrivals all) {
+    private double growthFactor(int week, IngestHistory all) {
         return switch (terms.growth()) {
             case Growth.None _ -> 0;
             case Growth.Monthly(double share) -> Math.pow(1 + share, (week + 1) * 12 / WEEKS_IN_YEAR)
                     - Math.pow(1 + share, week * 12 / WEEKS_IN_YEAR);
-            case Growth.AsLately _ -> 1.0 / all.trendWeeks();
+            case Growth.RecentTrend _ -> 1.0 / all.trendWeeks();
         };
     }
 
     /** The bill over everything that was added to any of the parts, which are of no use afterwards. */
     public static Bill bill(List<Simulation> parts) {
         Simulation whole = parts.getFirst();
-        parts.subList(1, parts.size()).forEach(part -> whole.arrivals.join(part.arrivals));
-        parts.forEach(part -> part.grow(whole.arrivals));
+        parts.subList(1, parts.size()).forEach(part -> whole.arrivals.merge(part.arrivals));
+        parts.forEach(part -> part.addProjectedGrowth(whole.arrivals));
         for (Simulation part : parts.subList(1, parts.size())) {
             whole.objects += part.objects;
             whole.bytes += part.bytes;
-            whole.notices.join(part.notices);
+            whole.notices.merge(part.notices);
             whole.cohorts.join(part.cohorts);
             whole.versioningKnown &= part.versioningKnown;
             whole.alreadyCopied = whole.alreadyCopied.plus(part.alreadyCopied);
@@ -189,12 +189,12 @@ public final class Simulation {
     }
 
     private Bill bill() {
-        var comparison = new Comparison(policy, terms, months, lines);
+        var comparison = new ProviderComparison(policy, terms, months, lines);
         Replay.Result result = new Replay(policy, terms.conditions(), cohorts, terms::destination, comparison).play();
         List<RuleBill> rules = new ArrayList<>();
-        List<Week> weeks = new ArrayList<>();
+        List<WeeklyMoves> weeks = new ArrayList<>();
         List<String> warnings = new ArrayList<>();
-        Optional<Sum> copying = lines.copies.map(line -> lines.sum(line, alreadyCopied.remote()));
+        Optional<CostSummary> copying = lines.copies.map(line -> lines.sum(line, alreadyCopied.remote()));
         lines.copies.ifPresent(line -> rules.add(new RuleBill(policy.name(), Bill.PROTECT, line.action, line.target,
                 line.tariff, copying.orElseThrow())));
         for (Rule rule : policy.rules()) {
@@ -202,34 +202,34 @@ public final class Simulation {
                 warnings.add("rule \"" + rule.name() + "\" is not in the estimate: it moves objects to storage policy "
                         + storagePolicy + ", on the disks here, and no provider is paid for that");
             }
-            for (Line line : lines.of(rule)) {
-                Sum sum = lines.sum(line);
+            for (LineItem line : lines.of(rule)) {
+                CostSummary sum = lines.sum(line);
                 rules.add(new RuleBill(policy.name(), rule.name(), rule.then(), line.target, line.tariff, sum));
                 weeks.addAll(lines.weeks(rule, line));
                 if (line.sent.objects() > 0) {
-                    warnings.addAll(new Traps(rule.name(), line, terms, months, sum).found());
+                    warnings.addAll(new CostWarnings(rule.name(), line, terms, months, sum).collect());
                 }
             }
         }
         Set<String> acting = rules.stream().map(RuleBill::rule).collect(Collectors.toSet());
-        warnings.addAll(notices.found(acting));
-        if (terms.growth() instanceof Growth.AsLately && arrivals.trendWeeks() < Arrivals.WEEKS) {
+        warnings.addAll(notices.collect(acting));
+        if (terms.growth() instanceof Growth.RecentTrend && arrivals.trendWeeks() < IngestHistory.WEEKS) {
             warnings.add(
                     "data that came in bulk in the last 28 days is not taken as a trend; a trend needs three like weeks");
         }
         policy.rules().stream().filter(
                 rule -> !acting.contains(rule.name()) && !result.budgetBinds() && result.locked().objects() == 0)
-                .forEach(rule -> idle(rule).ifPresent(warnings::add));
-        return Bill.of(Math.round(objects), Math.round(bytes), arrivals.trend(), rules, weeks, warnings,
+                .forEach(rule -> idleRuleWarning(rule).ifPresent(warnings::add));
+        return Bill.of(Math.round(objects), Math.round(bytes), arrivals.trendBytes(), rules, weeks, warnings,
                 new ProtectionCost(policy, terms).notes(copying, alreadyCopied),
                 new Prognosis(result.finish(), lines.soon(),
-                        new Caveats(policy, terms, result, lines.acting(), versioningKnown).found(),
-                        new UpkeepCost(terms, months, result.traffic(), lines.acting()).bills(), comparison.offers(),
+                        new Caveats(policy, terms, result, lines.nonEmptyItems(), versioningKnown).collect(),
+                        new UpkeepCost(terms, months, result.traffic(), lines.nonEmptyItems()).bills(), comparison.offers(),
                         Optional.of(result.traffic())));
     }
 
     /** Why a rule has no line in the bill, where no other warning says so. */
-    private Optional<String> idle(Rule rule) {
+    private Optional<String> idleRuleWarning(Rule rule) {
         return rule.isHold() || rule.retains() || rule.then() instanceof Action.Store || !notices.matches(rule.name())
                 ? Optional.empty()
                 : Optional.of("rule \"" + rule.name() + "\" does nothing within a year: the objects that it matches are"

@@ -25,12 +25,12 @@ import io.spillway.policy.yaml.Yaml;
 record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> knownStoragePolicies,
         Problems problems) {
     private static final List<String> ACTIONS = List.of("tier", "store", "hold", "recall", "expire", "retain");
-    private static final Set<String> LATER = Set.of("replicate", "budget", "window");
+    private static final Set<String> RESERVED_KEYS = Set.of("replicate", "budget", "window");
     private static final String REMEDY = "write one action, as in \"then: { tier: NAME, keep: { local: 7d } }\","
             + " \"then: { store: NAME }\", \"then: { expire: {} }\", \"then: { hold: {} }\" or"
             + " \"then: { recall: {} }\"";
 
-    private static final String PAIR = "write \"tier: NAME\", or two names for a copy in each, as in \"tier: [NEAR, FAR]\"";
+    private static final String PAIR_REMEDY = "write \"tier: NAME\", or two names for a copy in each, as in \"tier: [NEAR, FAR]\"";
 
     /** The name of another site. */
     static final Pattern SITE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
@@ -44,16 +44,16 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
 
     Optional<Action> read(Yaml node, Function<String, Compiled> language) {
         return Fields
-                .of("\"then\"", node, Set.of("tier", "keep", "store", "hold", "recall", "expire", "retain"), LATER,
+                .of("\"then\"", node, Set.of("tier", "keep", "store", "hold", "recall", "expire", "retain"), RESERVED_KEYS,
                         problems)
                 .flatMap(then -> ACTIONS.stream().filter(then::has).toList().equals(List.of("retain"))
                         && !then.has("keep")
                                 ? then.optional("retain").flatMap(new RetentionReader(language, problems)::read)
-                                : action(then));
+                                : readAction(then));
     }
 
     /** Reads the one action among the fields. */
-    Optional<Action> action(Fields then) {
+    Optional<Action> readAction(Fields then) {
         List<String> written = ACTIONS.stream().filter(then::has).toList();
         if (then.has("keep") && then.has("store")) {
             problems.add(then.at("keep"), "\"keep\" does not go with \"store\"",
@@ -74,16 +74,16 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
             return Optional.empty();
         }
         return switch (written.getFirst()) {
-            case "hold" -> bare(then, "hold", new Action.Hold());
-            case "recall" -> bare(then, "recall", new Action.Recall());
-            case "expire" -> expire(then);
-            case "store" -> store(then);
-            default -> tier(then);
+            case "hold" -> readWithoutSettings(then, "hold", new Action.Hold());
+            case "recall" -> readWithoutSettings(then, "recall", new Action.Recall());
+            case "expire" -> readExpire(then);
+            case "store" -> readStore(then);
+            default -> readTier(then);
         };
     }
 
     /** Actions that take no settings are written with an empty mapping, so that settings can come later. */
-    private Optional<Action> bare(Fields then, String name, Action action) {
+    private Optional<Action> readWithoutSettings(Fields then, String name, Action action) {
         return then.optional(name).filter(node -> {
             boolean empty = node instanceof Yaml.Mapping mapping && mapping.entries().isEmpty();
             if (!empty) {
@@ -95,7 +95,7 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
     }
 
     /** The replica that an expiry requires must outlive the object, so only another site qualifies. */
-    private Optional<Action> expire(Fields then) {
+    private Optional<Action> readExpire(Fields then) {
         Optional<Fields> settings = then.optional("expire")
                 .flatMap(node -> Fields.of("\"expire\"", node, Set.of("requires"), Set.of(), problems));
         if (settings.isEmpty() || !settings.get().has("requires")) {
@@ -103,10 +103,10 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
         }
         return settings.get().optional("requires")
                 .flatMap(node -> Fields.of("\"requires\"", node, Set.of("site", "tier", "target"), Set.of(), problems))
-                .flatMap(this::site).map(site -> new Action.Expire(Optional.of(site)));
+                .flatMap(this::readSite).map(site -> new Action.Expire(Optional.of(site)));
     }
 
-    private Optional<String> site(Fields requires) {
+    private Optional<String> readSite(Fields requires) {
         String remedy = "write the name of the other site, as in \"expire: { requires: { site: paris } }\"";
         Optional<String> copy = Stream.of("tier", "target").filter(requires::has).findFirst();
         if (copy.isPresent()) {
@@ -128,7 +128,7 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
         });
     }
 
-    private Optional<Action> store(Fields then) {
+    private Optional<Action> readStore(Fields then) {
         String remedy = "write the name of a storage policy, as in \"then: { store: archive-disks }\"";
         return then.requiredText("store", remedy).filter(written -> {
             if (!STORAGE_POLICY.matcher(written.text()).matches()) {
@@ -137,31 +137,31 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
             }
             Optional<Set<String>> others = knownStoragePolicies.filter(names -> !names.contains(written.text()));
             others.ifPresent(names -> problems.add(written.at(), "unknown storage policy \"" + written.text() + "\"",
-                    Suggestion.among(written.text(), names)
+                    Suggestion.remedyFor(written.text(), names)
                             + " (\"storage-policies\" in the configuration makes others)"));
             return others.isEmpty();
         }).map(written -> new Action.Store(written.text()));
     }
 
     /** Reads "tier" with its "keep". */
-    private Optional<Action> tier(Fields then) {
+    private Optional<Action> readTier(Fields then) {
         Optional<List<String>> targets = then.optional("tier").flatMap(node -> node instanceof Yaml.Sequence both
-                ? pair(then, both)
-                : then.text("\"tier\"", node, PAIR).filter(this::isKnown).map(target -> List.of(target.text())));
+                ? readPair(then, both)
+                : then.text("\"tier\"", node, PAIR_REMEDY).filter(this::isKnown).map(target -> List.of(target.text())));
         Optional<Duration> keep = then.has("keep")
-                ? then.optional("keep").flatMap(this::keepLocal)
+                ? then.optional("keep").flatMap(this::readKeepLocal)
                 : Optional.of(Duration.ZERO);
-        return targets.flatMap(names -> keep.map(local -> Action.Tier.both(names, local)));
+        return targets.flatMap(names -> keep.map(local -> Action.Tier.toPair(names, local)));
     }
 
-    private Optional<List<String>> pair(Fields then, Yaml.Sequence written) {
+    private Optional<List<String>> readPair(Fields then, Yaml.Sequence written) {
         List<Yaml.Scalar> targets = written.items().stream()
-                .flatMap(item -> then.text("a target", item, PAIR).stream()).toList();
+                .flatMap(item -> then.text("a target", item, PAIR_REMEDY).stream()).toList();
         if (written.items().size() > 2) {
             problems.add(written.items().get(2).at(), "more than two targets",
                     "name two: each has a copy of every object, and the price of each is paid");
         } else if (written.items().size() < 2) {
-            problems.add(written.at(), "a list of targets must have exactly two", PAIR);
+            problems.add(written.at(), "a list of targets must have exactly two", PAIR_REMEDY);
         } else if (targets.size() == 2 && targets.getFirst().text().equals(targets.getLast().text())) {
             problems.add(targets.getLast().at(), "target \"" + targets.getLast().text()
                     + "\" is named twice, and two copies in one target are lost together",
@@ -181,14 +181,14 @@ record ActionReader(Optional<Set<String>> knownTargets, Optional<Set<String>> kn
         if (knownTargets.isEmpty() || knownTargets.get().contains(target.text())) {
             return true;
         }
-        problems.add(target.at(), "unknown target \"" + target.text() + "\"", Suggestion.among(target.text(),
+        problems.add(target.at(), "unknown target \"" + target.text() + "\"", Suggestion.remedyFor(target.text(),
                 knownTargets.get()) + " (\"spillway target add\" makes one)");
         return false;
     }
 
-    Optional<Duration> keepLocal(Yaml node) {
+    Optional<Duration> readKeepLocal(Yaml node) {
         return Fields.of("\"keep\"", node, Set.of("local"), Set.of(), problems).flatMap(
-                keep -> keep.requiredText("local", DurationText.REMEDY))
+                keep -> keep.requiredText("local", DurationText.SYNTAX_HINT))
                 .flatMap(written -> TimesReader.duration(written, problems));
     }
 }

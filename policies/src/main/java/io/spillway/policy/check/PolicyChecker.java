@@ -35,9 +35,9 @@ public final class PolicyChecker {
     private static final String DEFAULT_ACCOUNT = "default";
     private static final Set<String> KEYS = Set.of("apiVersion", "policy", "applies", "zone", "run", "window",
             "budget", "minStay", "brake", "replicate", "order", "protect", "rules");
-    private static final Set<String> LATER = Set.of("priority", "timeline", "expire");
+    private static final Set<String> RESERVED_KEYS = Set.of("priority", "timeline", "expire");
     /** The limit exists because each bucket pattern is compared with every pattern of every other policy. */
-    private static final int MOST_CONTAINERS = 100;
+    private static final int MAX_CONTAINERS = 100;
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,62}");
     private static final Pattern BRAKE = Pattern.compile("([1-9][0-9]?|100) ?%");
     private static final Pattern ACCOUNT = Pattern.compile("[a-z0-9][a-z0-9._-]{0,63}");
@@ -56,13 +56,13 @@ public final class PolicyChecker {
     }
 
     /** Checks a policy against the known targets and storage policies. */
-    public CheckResult check(String text, Known known, TargetPrices prices) {
+    public CheckResult check(String text, KnownNames known, TargetPrices prices) {
         return check(text, Optional.of(known.targets()), Optional.of(known.storagePolicies()), prices);
     }
 
     /** The names to which rules may move objects. */
-    public record Known(Set<String> targets, Set<String> storagePolicies) {
-        public Known {
+    public record KnownNames(Set<String> targets, Set<String> storagePolicies) {
+        public KnownNames {
             targets = Set.copyOf(targets);
             storagePolicies = Set.copyOf(storagePolicies);
         }
@@ -106,12 +106,12 @@ public final class PolicyChecker {
      *
      * @param name under which the policy is in force
      */
-    public Standing reread(String name, String text, Known known, TargetPrices prices) {
+    public LoadedPolicy reread(String name, String text, KnownNames known, TargetPrices prices) {
         return switch (check(text, known, prices)) {
-            case CheckResult.Accepted(Policy policy) -> new Standing.Whole(policy);
+            case CheckResult.Accepted(Policy policy) -> new LoadedPolicy.Valid(policy);
             case CheckResult.Rejected(List<Problem> problems) ->
-                new Standing.Frozen(Policy.holding(name, scopeOf(text), readTop(text, PolicyChecker::site),
-                        readTop(text, PolicyChecker::strict).isPresent())
+                new LoadedPolicy.Frozen(Policy.holdAll(name, scopeOf(text), readTop(text, PolicyChecker::readSite),
+                        readTop(text, PolicyChecker::readStrictOrder).isPresent())
                         .with(readTop(text, PolicyChecker::protection).orElse(Protection.NONE)), problems);
         };
     }
@@ -120,8 +120,8 @@ public final class PolicyChecker {
     private static Scope scopeOf(String text) {
         Problems problems = new Problems();
         try {
-            return Fields.of("a policy", YamlReader.read(text), KEYS, LATER, new Problems()).flatMap(
-                    policy -> policy.optional("applies")).flatMap(node -> scope(node, problems)).filter(
+            return Fields.of("a policy", YamlReader.read(text), KEYS, RESERVED_KEYS, new Problems()).flatMap(
+                    policy -> policy.optional("applies")).flatMap(node -> readScope(node, problems)).filter(
                             _ -> problems.isEmpty())
                     .orElse(Scope.EVERYTHING);
         } catch (MalformedYamlException _) {
@@ -139,7 +139,7 @@ public final class PolicyChecker {
     /** A field at the top of a policy whose rules this release refuses. */
     private static <T> Optional<T> readTop(String text, BiFunction<Fields, Problems, Optional<T>> field) {
         try {
-            return Fields.of("a policy", YamlReader.read(text), KEYS, LATER, new Problems())
+            return Fields.of("a policy", YamlReader.read(text), KEYS, RESERVED_KEYS, new Problems())
                     .flatMap(policy -> field.apply(policy, new Problems()));
         } catch (MalformedYamlException _) {
             return Optional.empty();
@@ -148,26 +148,26 @@ public final class PolicyChecker {
 
     private Optional<Policy> read(Yaml root, Function<ZoneId, RulesReader> reader, ProtectionReader protection,
             Problems problems) {
-        return Fields.of("a policy", root, KEYS, LATER, problems).flatMap(fields -> {
+        return Fields.of("a policy", root, KEYS, RESERVED_KEYS, problems).flatMap(fields -> {
             fields.requireVersion();
-            Optional<String> name = name(fields, problems);
+            Optional<String> name = readName(fields, problems);
             Optional<Scope> applies = fields.required("applies", APPLIES_REMEDY).flatMap(
-                    node -> scope(node, problems));
+                    node -> readScope(node, problems));
             TimesReader times = TimesReader.of(fields, problems);
-            Schedule run = times.run(fields);
-            Window window = times.window(fields);
+            Schedule run = times.readSchedule(fields);
+            Window window = times.readWindow(fields);
             Budget budget = new BudgetReader(times.zone(), problems).read(fields);
-            Duration minStay = times.minStay(fields);
-            int brake = brake(fields, problems);
-            Optional<String> replicate = site(fields, problems);
-            boolean strict = strict(fields, problems).isPresent();
+            Duration minStay = times.readMinStay(fields);
+            int brake = readBrake(fields, problems);
+            Optional<String> replicate = readSite(fields, problems);
+            boolean strict = readStrictOrder(fields, problems).isPresent();
             Protection protect = protection.read(fields);
             List<Rule> rules = fields.has("protect") && !fields.has("rules")
                     ? List.of()
                     : fields.requiredList("rules", RulesReader.example()).map(reader.apply(times.zone())::read)
                             .orElse(List.of());
-            rules.stream().filter(rule -> rule.pressure() == null && !Satisfiability.isNever(rule.when())
-                    && Satisfiability.isNever(rule.after(minStay).when()))
+            rules.stream().filter(rule -> rule.pressure() == null && !Satisfiability.isUnsatisfiable(rule.when())
+                    && Satisfiability.isUnsatisfiable(rule.withMinStay(minStay).when()))
                     .findFirst().ifPresent(rule -> problems.add(fields.at("minStay"), "with this \"minStay\", rule \""
                             + rule.name() + "\" can never match", "shorten it, or correct the rule"));
             replicate.filter(site -> rules.stream().anyMatch(
@@ -181,9 +181,9 @@ public final class PolicyChecker {
                     : Optional
                             .of(new Policy(name.get(), applies.get(), replicate, strict, run, window, budget, minStay,
                                     brake, protect, rules.stream().map(
-                                            rule -> rule.withUnicodeMatching().after(minStay)).toList()));
+                                            rule -> rule.withUnicodeMatching().withMinStay(minStay)).toList()));
             if (problems.isEmpty() && policy
-                    .filter(read -> read.applies().beside() && !CapacityPolicy.onlyFreesSpace(read)).isPresent()) {
+                    .filter(read -> read.applies().capacityOverlay() && !CapacityPolicy.onlyFreesSpace(read)).isPresent()) {
                 problems.add(fields.at("applies"), "a policy for all accounts can only free space",
                         "give it a rule on pool.used or pool.free, and holds at most; other rules, \"protect\" and \"replicate\" need one account");
             }
@@ -191,7 +191,7 @@ public final class PolicyChecker {
         });
     }
 
-    private static int brake(Fields fields, Problems problems) {
+    private static int readBrake(Fields fields, Problems problems) {
         String remedy = "write a whole percentage from 1% to 100%, as in \"brake: 20%\"";
         return fields.optionalText("brake", remedy).flatMap(written -> {
             if (BRAKE.matcher(written.text()).matches()) {
@@ -199,10 +199,10 @@ public final class PolicyChecker {
             }
             problems.add(written.at(), "\"" + written.text() + "\" is not a valid percentage", remedy);
             return Optional.empty();
-        }).orElse(Policy.BRAKE);
+        }).orElse(Policy.DEFAULT_BRAKE_PERCENT);
     }
 
-    private static Optional<String> site(Fields fields, Problems problems) {
+    private static Optional<String> readSite(Fields fields, Problems problems) {
         String remedy = "write the name of the other site, as in \"replicate: cloud\"; spillway site status shows it";
         return fields.optionalText("replicate", remedy).flatMap(written -> {
             if (ActionReader.SITE.matcher(written.text()).matches()) {
@@ -214,7 +214,7 @@ public final class PolicyChecker {
     }
 
     /** Reads {@code order: strict}. Without it, small objects may overtake large ones during site replication. */
-    private static Optional<String> strict(Fields fields, Problems problems) {
+    private static Optional<String> readStrictOrder(Fields fields, Problems problems) {
         String remedy = "write \"order: strict\" beside \"replicate: NAME\", or leave it out: large objects hold up no small ones"
                 + " then";
         return fields.optionalText("order", remedy).filter(written -> {
@@ -229,7 +229,7 @@ public final class PolicyChecker {
         }).map(written -> written.text());
     }
 
-    private static Optional<String> name(Fields fields, Problems problems) {
+    private static Optional<String> readName(Fields fields, Problems problems) {
         String remedy = "use up to 63 of a-z 0-9 - and begin with a letter or digit, as in \"policy: archive-media\"";
         return fields.requiredText("policy", remedy).flatMap(scalar -> {
             if (NAME.matcher(scalar.text()).matches()) {
@@ -240,19 +240,19 @@ public final class PolicyChecker {
         });
     }
 
-    private static Optional<Scope> scope(Yaml node, Problems problems) {
+    private static Optional<Scope> readScope(Yaml node, Problems problems) {
         return Fields.of("\"applies\"", node, Set.of("account", "containers"), Set.of(), problems).flatMap(fields -> {
             Optional<String> account = fields.has("account")
-                    ? fields.optionalText("account", APPLIES_REMEDY).flatMap(scalar -> account(scalar, problems))
+                    ? fields.optionalText("account", APPLIES_REMEDY).flatMap(scalar -> readAccount(scalar, problems))
                     : Optional.of(DEFAULT_ACCOUNT);
             List<Glob> globs = fields.requiredList("containers", APPLIES_REMEDY).map(
-                    items -> globs(fields, items, problems)).orElse(List.of());
+                    items -> readGlobs(fields, items, problems)).orElse(List.of());
             return account.filter(_ -> !globs.isEmpty())
                     .map(name -> new Scope(name, globs, name.equals(Scope.ANY_ACCOUNT)));
         });
     }
 
-    private static Optional<String> account(Yaml.Scalar scalar, Problems problems) {
+    private static Optional<String> readAccount(Yaml.Scalar scalar, Problems problems) {
         if (scalar.text().equals(Scope.ANY_ACCOUNT) || ACCOUNT.matcher(scalar.text()).matches()) {
             return Optional.of(scalar.text());
         }
@@ -261,9 +261,9 @@ public final class PolicyChecker {
         return Optional.empty();
     }
 
-    private static List<Glob> globs(Fields fields, List<Yaml> items, Problems problems) {
-        if (items.size() > MOST_CONTAINERS) {
-            problems.add(items.get(MOST_CONTAINERS).at(), "more than " + MOST_CONTAINERS + " names of buckets",
+    private static List<Glob> readGlobs(Fields fields, List<Yaml> items, Problems problems) {
+        if (items.size() > MAX_CONTAINERS) {
+            problems.add(items.get(MAX_CONTAINERS).at(), "more than " + MAX_CONTAINERS + " names of buckets",
                     "use the wildcards * and ?, or write a second policy");
             return List.of();
         }
@@ -282,11 +282,11 @@ public final class PolicyChecker {
     }
 
     /** An active policy as this release parses it. */
-    public sealed interface Standing {
+    public sealed interface LoadedPolicy {
         Policy policy();
 
         /** The policy is valid, and applies in full. */
-        record Whole(Policy policy) implements Standing {}
+        record Valid(Policy policy) implements LoadedPolicy {}
 
         /**
          * This release refuses the text. The policy keeps its name and its containers, and holds every object there: nothing moves
@@ -294,7 +294,7 @@ public final class PolicyChecker {
          *
          * @param problems why, at least one, in the order of the text
          */
-        record Frozen(Policy policy, List<Problem> problems) implements Standing {
+        record Frozen(Policy policy, List<Problem> problems) implements LoadedPolicy {
             public Frozen {
                 problems = List.copyOf(problems);
             }

@@ -37,11 +37,11 @@ record ProtectionReader(ActionReader actions, Problems problems) {
                 problems.add(fields.at(key), "\"" + key + "\" is used without \"history\"", REMEDY);
             }
         }
-        Protection usual = Protection.NONE;
+        Protection defaults = Protection.NONE;
         return new Protection(fields.optionalText("target", REMEDY).filter(this::isOneTarget).map(Yaml.Scalar::text),
-                duration(fields, "every", Protection.MIN_EVERY, MAX_EVERY, "10s to 1d").orElse(usual.every()),
-                duration(fields, "history", MIN_HISTORY, Duration.ofDays(3650), "10m to 10y").orElse(usual.history()),
-                fields.optional("keep").flatMap(actions::keepLocal).orElse(usual.keepLocal()), lock(fields));
+                duration(fields, "every", Protection.MIN_EVERY, MAX_EVERY, "10s to 1d").orElse(defaults.every()),
+                duration(fields, "history", MIN_HISTORY, Duration.ofDays(3650), "10m to 10y").orElse(defaults.history()),
+                fields.optional("keep").flatMap(actions::readKeepLocal).orElse(defaults.keepLocal()), lock(fields));
     }
 
     private boolean isOneTarget(Yaml.Scalar target) {
@@ -52,11 +52,11 @@ record ProtectionReader(ActionReader actions, Problems problems) {
         return actions.isKnown(target);
     }
 
-    private Optional<Duration> duration(Fields fields, String key, Duration least, Duration most, String range) {
-        Optional<Duration> read = fields.optionalText(key, DurationText.REMEDY)
+    private Optional<Duration> duration(Fields fields, String key, Duration min, Duration max, String range) {
+        Optional<Duration> read = fields.optionalText(key, DurationText.SYNTAX_HINT)
                 .flatMap(written -> TimesReader.duration(written, problems));
-        read.filter(time -> time.compareTo(least) < 0 || time.compareTo(most) > 0)
-                .ifPresent(time -> problems.add(fields.at(key), "\"" + key + "\" is " + DurationText.written(time),
+        read.filter(time -> time.compareTo(min) < 0 || time.compareTo(max) > 0)
+                .ifPresent(time -> problems.add(fields.at(key), "\"" + key + "\" is " + DurationText.format(time),
                         "write from " + range));
         return read;
     }

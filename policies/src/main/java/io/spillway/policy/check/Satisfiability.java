@@ -21,13 +21,13 @@ final class Satisfiability {
 
     private Satisfiability() {}
 
-    static boolean isNever(Predicate predicate) {
+    static boolean isUnsatisfiable(Predicate predicate) {
         return switch (predicate) {
             case Predicate.Constant(boolean value) -> !value;
-            case Predicate.And(List<Predicate> parts) -> parts.stream().anyMatch(Satisfiability::isNever)
+            case Predicate.And(List<Predicate> parts) -> parts.stream().anyMatch(Satisfiability::isUnsatisfiable)
                     || contradict(parts);
-            case Predicate.Or(List<Predicate> parts) -> parts.stream().allMatch(Satisfiability::isNever);
-            case Predicate.SizeIs _,Predicate.PlaceIs _ -> contradict(List.of(predicate));
+            case Predicate.Or(List<Predicate> parts) -> parts.stream().allMatch(Satisfiability::isUnsatisfiable);
+            case Predicate.SizeIs _,Predicate.VersionPositionIs _ -> contradict(List.of(predicate));
             case Predicate.Not _,Predicate.ElapsedIs _,Predicate.CreatedIs _,Predicate.MtimeIs _,Predicate.KeyStartsWith _,Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,Predicate.HasTag _,Predicate.IsLocked _,Predicate.NowIs _,Predicate.FolderSizeIs _,Predicate.ReadsAtLeast _,Predicate.Residual _ ->
                 false;
         };
@@ -45,31 +45,31 @@ final class Satisfiability {
                     add(bounds, "size", relation, BigInteger.valueOf(
                             bytes));
                 case Predicate.ElapsedIs(var fact, Relation relation, Duration duration) -> add(bounds, fact.written(),
-                        relation, whole(duration.getSeconds(), duration.getNano()));
-                case Predicate.CreatedIs(Relation relation, Instant instant) -> add(bounds, "created", relation, whole(
+                        relation, toNanos(duration.getSeconds(), duration.getNano()));
+                case Predicate.CreatedIs(Relation relation, Instant instant) -> add(bounds, "created", relation, toNanos(
                         instant.getEpochSecond(), instant.getNano()));
                 case Predicate.MtimeIs(Relation relation, Instant instant) ->
-                    add(bounds, "mtime", relation, whole(instant.getEpochSecond(), instant.getNano()));
-                case Predicate.PlaceIs(Relation relation, long number) ->
+                    add(bounds, "mtime", relation, toNanos(instant.getEpochSecond(), instant.getNano()));
+                case Predicate.VersionPositionIs(Relation relation, long number) ->
                     add(bounds, "place", relation, BigInteger.valueOf(number));
                 case Predicate.Constant _,Predicate.And _,Predicate.Or _,Predicate.Not _,Predicate.KeyStartsWith _,Predicate.IsSet _,Predicate.TextIs _,Predicate.TextIn _,Predicate.HasTag _,Predicate.IsLocked _,Predicate.NowIs _,Predicate.FolderSizeIs _,Predicate.ReadsAtLeast _,Predicate.Residual _ ->
                     {
                 }
             }
         });
-        return bounds.values().stream().anyMatch(Satisfiability::exclude);
+        return bounds.values().stream().anyMatch(Satisfiability::areContradictory);
     }
 
     private static void add(Map<String, List<Bound>> bounds, String fact, Relation relation, BigInteger value) {
         bounds.computeIfAbsent(fact, _ -> new ArrayList<>()).add(new Bound(relation, value));
     }
 
-    private static BigInteger whole(long seconds, int nanos) {
+    private static BigInteger toNanos(long seconds, int nanos) {
         return BigInteger.valueOf(seconds).multiply(NANOS).add(BigInteger.valueOf(nanos));
     }
 
     /** If any number satisfies all bounds, so does a number within 1 of some bound, so only those are tried. */
-    private static boolean exclude(List<Bound> bounds) {
+    private static boolean areContradictory(List<Bound> bounds) {
         return bounds.stream().flatMap(bound -> Stream.of(bound.value().subtract(BigInteger.ONE), bound.value(), bound
                 .value().add(BigInteger.ONE))).noneMatch(candidate -> bounds.stream().allMatch(
                         bound -> bound.relation().holds(candidate.compareTo(bound.value()))));

@@ -41,7 +41,7 @@ record TimesReader(ZoneId zone, Problems problems) {
         return new TimesReader(zone, problems);
     }
 
-    Schedule run(Fields policy) {
+    Schedule readSchedule(Fields policy) {
         Schedule onceADay = new Schedule.Daily(LocalTime.MIDNIGHT, Weekdays.ALL, zone);
         return policy.optional("run").flatMap(
                 node -> Fields.of("\"run\"", node, Set.of("every", "at", "days"), Set.of(), problems)).flatMap(
@@ -61,7 +61,7 @@ record TimesReader(ZoneId zone, Problems problems) {
         if (run.has("days")) {
             problems.add(run.at("days"), "\"days\" does not go with \"every\"", RUN_REMEDY);
         }
-        return run.optionalText("every", DurationText.REMEDY).flatMap(this::interval);
+        return run.optionalText("every", DurationText.SYNTAX_HINT).flatMap(this::interval);
     }
 
     private Optional<Schedule> interval(Yaml.Scalar written) {
@@ -74,7 +74,7 @@ record TimesReader(ZoneId zone, Problems problems) {
         return interval.map(Schedule.Every::new);
     }
 
-    Window window(Fields policy) {
+    Window readWindow(Fields policy) {
         return policy.optional("window").flatMap(
                 node -> Fields.of("\"window\"", node, Set.of("days", "from", "to"), Set.of(), problems)).map(
                         this::opening)
@@ -94,8 +94,8 @@ record TimesReader(ZoneId zone, Problems problems) {
         return new Window(days(window), from.orElse(LocalTime.MIDNIGHT), to.orElse(LocalTime.MIDNIGHT), zone);
     }
 
-    Duration minStay(Fields policy) {
-        return policy.optionalText("minStay", DurationText.REMEDY).flatMap(written -> duration(written, problems))
+    Duration readMinStay(Fields policy) {
+        return policy.optionalText("minStay", DurationText.SYNTAX_HINT).flatMap(written -> duration(written, problems))
                 .orElse(Duration.ZERO);
     }
 
@@ -103,7 +103,7 @@ record TimesReader(ZoneId zone, Problems problems) {
         Optional<Duration> duration = DurationText.parse(written.text());
         if (duration.isEmpty()) {
             problems.add(written.at(), "\"" + written.text() + "\" is not a duration that a policy can use",
-                    DurationText.REMEDY);
+                    DurationText.SYNTAX_HINT);
         }
         return duration;
     }

@@ -20,54 +20,54 @@ import io.spillway.policy.predicate.Predicate.NowIs;
  */
 public final class Outlook {
     private final Facts facts;
-    private final List<Reign> reigns;
+    private final List<RuleSpans> reigns;
 
-    private Outlook(Facts facts, List<Reign> reigns) {
+    private Outlook(Facts facts, List<RuleSpans> reigns) {
         this.facts = facts;
         this.reigns = List.copyOf(reigns);
     }
 
     /** The instants at which one rule decides. */
-    private record Reign(Rule rule, Instants when) {
+    private record RuleSpans(Rule rule, InstantSet when) {
         Optional<Due> dueFrom(Instant instant) {
-            return when.at(instant).map(span -> new Due(span.from(), rule.name(), rule.then()));
+            return when.spanAtOrAfter(instant).map(span -> new Due(span.from(), rule.name(), rule.then()));
         }
     }
 
     public static Outlook of(Policy policy, Facts facts) {
-        return of(policy, facts, Instants.NONE);
+        return of(policy, facts, InstantSet.NONE);
     }
 
     /** The outlook with the locks that the policy's own runs set from an instant on. */
-    public static Outlook locking(Policy policy, Facts facts, Instant from) {
-        Instants locks = Instants.NONE;
+    public static Outlook withOwnLocks(Policy policy, Facts facts, Instant from) {
+        InstantSet locks = InstantSet.NONE;
         for (Rule rule : policy.rules()) {
-            if (rule.then() instanceof Action.Retain retain && rule.judges(facts.place())) {
-                locks = locks.or(TruthOverTime.of(rule.when(), facts).whenTrue().at(from)
-                        .flatMap(span -> retain.until(facts).map(until -> Instants.between(span.from(), until)))
-                        .orElse(Instants.NONE));
+            if (rule.then() instanceof Action.Retain retain && rule.appliesTo(facts.place())) {
+                locks = locks.or(TruthOverTime.of(rule.when(), facts).whenTrue().spanAtOrAfter(from)
+                        .flatMap(span -> retain.until(facts).map(until -> InstantSet.between(span.from(), until)))
+                        .orElse(InstantSet.NONE));
             }
         }
         return of(policy, facts, locks);
     }
 
-    private static Outlook of(Policy policy, Facts facts, Instants locks) {
-        Instants free = Instants.ALL;
-        Instants retained = Instants.NONE;
-        List<Reign> reigns = new ArrayList<>();
+    private static Outlook of(Policy policy, Facts facts, InstantSet locks) {
+        InstantSet free = InstantSet.ALL;
+        InstantSet retained = InstantSet.NONE;
+        List<RuleSpans> reigns = new ArrayList<>();
         // A stable sort: the order of the file stays among rules of one kind.
-        for (Rule rule : policy.rules().stream().filter(rule -> rule.judges(facts.place())).sorted(Comparator.comparing(
+        for (Rule rule : policy.rules().stream().filter(rule -> rule.appliesTo(facts.place())).sorted(Comparator.comparing(
                 Rule::precedence)).toList()) {
-            Instants matching = TruthOverTime.of(rule.when(), facts, rule.retains() ? Instants.NONE : locks).whenTrue();
+            InstantSet matching = TruthOverTime.of(rule.when(), facts, rule.retains() ? InstantSet.NONE : locks).whenTrue();
             if (rule.then() instanceof Action.Retain retain) {
                 retained = retained
-                        .or(matching.and(Instants.between(Instant.MIN, retain.until(facts).orElse(Instant.MIN))));
+                        .or(matching.and(InstantSet.between(Instant.MIN, retain.until(facts).orElse(Instant.MIN))));
                 continue;
             }
-            if (rule.then() instanceof Action.Expire && !retained.equals(Instants.NONE)) {
+            if (rule.then() instanceof Action.Expire && !retained.equals(InstantSet.NONE)) {
                 matching = matching.minus(retained);
             }
-            reigns.add(new Reign(rule, matching.and(free)));
+            reigns.add(new RuleSpans(rule, matching.and(free)));
             free = free.minus(matching);
         }
         return new Outlook(facts, reigns);
@@ -75,7 +75,7 @@ public final class Outlook {
 
     /** The rule that decides at the instant, a hold too; empty when the object stays. */
     public Optional<String> ruleAt(Instant instant) {
-        return reigns.stream().filter(reign -> reign.when().at(instant).filter(span -> span.contains(
+        return reigns.stream().filter(reign -> reign.when().spanAtOrAfter(instant).filter(span -> span.contains(
                 instant)).isPresent()).map(reign -> reign.rule().name()).findFirst();
     }
 
@@ -91,13 +91,13 @@ public final class Outlook {
     }
 
     /** A half-open interval in which one rule decides. */
-    public record Term(Instant from, Instant until, Rule rule) {}
+    public record RuleInterval(Instant from, Instant until, Rule rule) {}
 
     /** Returns the periods in which some rule decides, in chronological order. */
-    public List<Term> terms() {
+    public List<RuleInterval> intervals() {
         return reigns.stream().flatMap(
-                reign -> reign.when().spans().stream().map(span -> new Term(span.from(), span.until(), reign.rule())))
-                .sorted(Comparator.comparing(Term::from)).toList();
+                reign -> reign.when().spans().stream().map(span -> new RuleInterval(span.from(), span.until(), reign.rule())))
+                .sorted(Comparator.comparing(RuleInterval::from)).toList();
     }
 
     /** An outlook takes all reads as given at every instant, but a recall that they cause is due only since the latest. */
@@ -105,7 +105,7 @@ public final class Outlook {
         if (!(due.then() instanceof Action.Recall)) {
             return due;
         }
-        return reigns.stream().map(Reign::rule).filter(rule -> rule.name().equals(due.rule()))
+        return reigns.stream().map(RuleSpans::rule).filter(rule -> rule.name().equals(due.rule()))
                 .flatMap(rule -> rule.when().leaves()).flatMap(leaf -> lastUse(leaf).stream())
                 .filter(use -> use.isAfter(due.at()) && !use.isAfter(now)).max(Comparator.naturalOrder())
                 .map(use -> new Due(use, due.rule(), due.then())).orElse(due);
@@ -115,7 +115,7 @@ public final class Outlook {
         if (leaf instanceof NowIs dated) {
             return dated.date().start(facts);
         }
-        return leaf.asksFor(Facts.ElapsedFact.IDLE) ? facts.latestRead(1) : Optional.empty();
+        return leaf.dependsOn(Facts.ElapsedFact.IDLE) ? facts.latestRead(1) : Optional.empty();
     }
 
     private Due sinceCreation(Due due) {

@@ -12,22 +12,22 @@ import io.spillway.policy.predicate.Predicate.PredicateVisitor;
 import io.spillway.policy.predicate.Relation;
 
 /** When a predicate is true and when it is false, the facts being fixed; at all other instants it is unknown. */
-record TruthOverTime(Instants whenTrue, Instants whenFalse) {
+record TruthOverTime(InstantSet whenTrue, InstantSet whenFalse) {
 
     static TruthOverTime of(Predicate predicate, Facts facts) {
-        return of(predicate, facts, Instants.NONE);
+        return of(predicate, facts, InstantSet.NONE);
     }
 
     /** @param locks when the object is locked besides what its facts say */
-    static TruthOverTime of(Predicate predicate, Facts facts, Instants locks) {
+    static TruthOverTime of(Predicate predicate, Facts facts, InstantSet locks) {
         return predicate.accept(new Visitor(facts, locks));
     }
 
     private static TruthOverTime constant(Truth truth) {
         return switch (truth) {
-            case TRUE -> new TruthOverTime(Instants.ALL, Instants.NONE);
-            case FALSE -> new TruthOverTime(Instants.NONE, Instants.ALL);
-            case UNKNOWN -> new TruthOverTime(Instants.NONE, Instants.NONE);
+            case TRUE -> new TruthOverTime(InstantSet.ALL, InstantSet.NONE);
+            case FALSE -> new TruthOverTime(InstantSet.NONE, InstantSet.ALL);
+            case UNKNOWN -> new TruthOverTime(InstantSet.NONE, InstantSet.NONE);
         };
     }
 
@@ -43,7 +43,7 @@ record TruthOverTime(Instants whenTrue, Instants whenFalse) {
         return new TruthOverTime(/* whenTrue= */ whenFalse, /* whenFalse= */ whenTrue);
     }
 
-    private record Visitor(Facts facts, Instants locks) implements PredicateVisitor<TruthOverTime> {
+    private record Visitor(Facts facts, InstantSet locks) implements PredicateVisitor<TruthOverTime> {
         @Override
         public TruthOverTime constant(Predicate.Constant node) {
             return timeless(node);
@@ -75,7 +75,7 @@ record TruthOverTime(Instants whenTrue, Instants whenFalse) {
             if (start.isEmpty()) {
                 return TruthOverTime.constant(Truth.UNKNOWN);
             }
-            Instants matching = around(start.get().plus(node.duration()), node.relation());
+            InstantSet matching = around(start.get().plus(node.duration()), node.relation());
             return new TruthOverTime(matching, matching.complement());
         }
 
@@ -95,7 +95,7 @@ record TruthOverTime(Instants whenTrue, Instants whenFalse) {
         }
 
         @Override
-        public TruthOverTime place(Predicate.PlaceIs node) {
+        public TruthOverTime place(Predicate.VersionPositionIs node) {
             return timeless(node);
         }
 
@@ -133,9 +133,9 @@ record TruthOverTime(Instants whenTrue, Instants whenFalse) {
 
         @Override
         public TruthOverTime reads(Predicate.ReadsAtLeast node) {
-            Instants hot = facts.latestRead(node.count())
-                    .map(read -> Instants.between(Instant.MIN, read.plus(node.period())))
-                    .orElse(Instants.NONE);
+            InstantSet hot = facts.latestRead(node.count())
+                    .map(read -> InstantSet.between(Instant.MIN, read.plus(node.period())))
+                    .orElse(InstantSet.NONE);
             return new TruthOverTime(hot, hot.complement());
         }
 
@@ -145,7 +145,7 @@ record TruthOverTime(Instants whenTrue, Instants whenFalse) {
             if (until == null) {
                 return TruthOverTime.constant(Truth.UNKNOWN);
             }
-            Instants locked = Instants.between(Instant.MIN, until).or(locks);
+            InstantSet locked = InstantSet.between(Instant.MIN, until).or(locks);
             return new TruthOverTime(locked, locked.complement());
         }
 
@@ -164,17 +164,17 @@ record TruthOverTime(Instants whenTrue, Instants whenFalse) {
         }
 
         /** Returns the instants that satisfy the relation when compared with the pivot. */
-        private static Instants around(Instant pivot, Relation relation) {
+        private static InstantSet around(Instant pivot, Relation relation) {
             Instant after = pivot.plusNanos(1);
-            Instants matching = Instants.NONE;
+            InstantSet matching = InstantSet.NONE;
             if (relation.holds(-1)) {
-                matching = matching.or(Instants.between(Instant.MIN, pivot));
+                matching = matching.or(InstantSet.between(Instant.MIN, pivot));
             }
             if (relation.holds(0)) {
-                matching = matching.or(Instants.between(pivot, after));
+                matching = matching.or(InstantSet.between(pivot, after));
             }
             if (relation.holds(1)) {
-                matching = matching.or(Instants.between(after, Instant.MAX));
+                matching = matching.or(InstantSet.between(after, Instant.MAX));
             }
             return matching;
         }

@@ -32,7 +32,7 @@ public final class Evaluator {
      * Evaluates an object with no known site replica. If the deciding expiry rule requires one, the placement rules
      * decide instead.
      */
-    public static Verdict withoutCopy(PolicyVersion version, Facts facts, Instant instant) {
+    public static Verdict evaluateWithoutSiteReplica(PolicyVersion version, Facts facts, Instant instant) {
         Verdict verdict = evaluate(version, facts, instant);
         return verdict.action().filter(then -> then instanceof Action.Expire(Optional<String> site)
                 && site.isPresent()).isPresent()
@@ -64,7 +64,7 @@ public final class Evaluator {
      * The verdict at commit: with the facts and the policy version of that moment, at the later of now and the instant of the
      * run that planned it, so that a run ahead of the clock does not contradict itself. What is still here has no copy that counts.
      */
-    public static Verdict atCommit(PolicyVersion current, Facts facts, Instant now, Instant runInstant) {
-        return withoutCopy(current, facts, now.isAfter(runInstant) ? now : runInstant);
+    public static Verdict evaluateAtCommit(PolicyVersion current, Facts facts, Instant now, Instant runInstant) {
+        return evaluateWithoutSiteReplica(current, facts, now.isAfter(runInstant) ? now : runInstant);
     }
 }

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.spillway.policy.DurationText;
-import io.spillway.policy.Pressure;
+import io.spillway.policy.CapacityTrigger;
 import io.spillway.policy.Rule;
 import io.spillway.policy.evaluation.Explanation.Explained;
 import io.spillway.policy.fact.Facts;
@@ -32,7 +32,7 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
 
     /** Explains a rule's condition. For a capacity rule, the watermarks come first. */
     public static Explained of(Rule rule, Facts facts, Instant now) {
-        if (!rule.judges(facts.place())) {
+        if (!rule.appliesTo(facts.place())) {
             return new Explained("about current versions; a rule is about old ones too if it names object.isCurrent,"
                     + " object.noncurrentAge or object.versions", Truth.FALSE, List.of());
         }
@@ -45,7 +45,7 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
                     when.value().and(until.map(date -> Truth.of(date.isAfter(now))).orElse(Truth.UNKNOWN)),
                     List.of(when));
         }
-        Pressure pressure = rule.pressure();
+        CapacityTrigger pressure = rule.pressure();
         if (pressure == null) {
             return of(rule.when(), facts, now);
         }
@@ -84,8 +84,8 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
 
     @Override
     public Explained elapsed(Predicate.ElapsedIs node) {
-        return leaf(node, node.fact().written(), node.relation(), DurationText.written(node.duration()),
-                facts.start(node.fact()).map(start -> DurationText.written(Duration.between(start, now))));
+        return leaf(node, node.fact().written(), node.relation(), DurationText.format(node.duration()),
+                facts.start(node.fact()).map(start -> DurationText.format(Duration.between(start, now))));
     }
 
     @Override
@@ -106,8 +106,8 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
     }
 
     @Override
-    public Explained place(Predicate.PlaceIs node) {
-        return leaf(node, Facts.PLACE, node.relation(), Long.toString(node.number()), Optional.of(Long.toString(facts
+    public Explained place(Predicate.VersionPositionIs node) {
+        return leaf(node, Facts.VERSION_POSITION, node.relation(), Long.toString(node.number()), Optional.of(Long.toString(facts
                 .place().number())));
     }
 
@@ -144,33 +144,33 @@ public record Explanation(Facts facts, Instant now) implements PredicateVisitor<
     @Override
     public Explained date(Predicate.NowIs node) {
         ObjectDate date = node.date();
-        Optional<String> length = date.length(DurationText::written);
+        Optional<String> length = date.formatOffset(DurationText::format);
         if (length.isEmpty()) {
-            return leaf(node, "now", node.relation(), date.written(DurationText::written),
+            return leaf(node, "now", node.relation(), date.format(DurationText::format),
                     date.of(facts).map(at -> (now.isBefore(at) ? "before " : "past ") + at));
         }
-        String folder = date.origin() instanceof ObjectDate.Origin.OfFolder(int depth, _) ? in(depth) : "";
+        String folder = date.origin() instanceof ObjectDate.Origin.OfFolder(int depth, _) ? folderSuffix(depth) : "";
         return leaf(node, date.origin().written(), node.relation(), length.get(),
-                date.start(facts).map(start -> DurationText.written(Duration.between(start, now)) + folder));
+                date.start(facts).map(start -> DurationText.format(Duration.between(start, now)) + folder));
     }
 
     @Override
     public Explained folderSize(Predicate.FolderSizeIs node) {
         return leaf(node, Folder.fact(node.depth(), "size"), node.relation(), Long.toString(node.bytes()),
-                facts.folder(node.depth()).map(Folder::size).map(size -> size + in(node.depth())));
+                facts.folder(node.depth()).map(Folder::size).map(size -> size + folderSuffix(node.depth())));
     }
 
-    private String in(int depth) {
+    private String folderSuffix(int depth) {
         return facts.folder(depth).map(folder -> " for " + Facts.quoted(folder.prefix())).orElse("");
     }
 
     @Override
     public Explained reads(Predicate.ReadsAtLeast node) {
-        long reads = IntStream.rangeClosed(1, Facts.MOST_READS)
+        long reads = IntStream.rangeClosed(1, Facts.MAX_READS)
                 .takeWhile(rank -> facts.latestRead(rank).filter(now.minus(node.period())::isBefore).isPresent())
                 .count();
-        return leaf(node, "object.reads(" + DurationText.written(node.period()) + ")", Relation.GREATER_OR_EQUAL,
-                Integer.toString(node.count()), Optional.of(reads + (reads == Facts.MOST_READS ? " or more" : "")));
+        return leaf(node, "object.reads(" + DurationText.format(node.period()) + ")", Relation.GREATER_OR_EQUAL,
+                Integer.toString(node.count()), Optional.of(reads + (reads == Facts.MAX_READS ? " or more" : "")));
     }
 
     @Override

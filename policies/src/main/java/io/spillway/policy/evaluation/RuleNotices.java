@@ -27,18 +27,18 @@ import io.spillway.policy.predicate.UnicodeMatch;
  */
 public final class RuleNotices {
 
-    private static final Duration AHEAD = Duration.ofDays(365);
+    private static final Duration LOOKAHEAD = Duration.ofDays(365);
     /** The two ages give very different results if they differ for this share of the objects that either of them matches. */
-    private static final double VERY_DIFFERENT = 0.1;
+    private static final double AGE_MISMATCH_SHARE = 0.1;
 
     private final Policy policy;
     private final Instant now;
     private final Instant later;
-    private final List<Count> counts;
-    private final List<Count> aged;
+    private final List<RuleStatistics> counts;
+    private final List<RuleStatistics> aged;
     private double objects;
 
-    private static final class Count {
+    private static final class RuleStatistics {
         private final Rule rule;
         /** The rule's condition without the {@code minStay} that the policy adds. */
         private final Predicate condition;
@@ -58,7 +58,7 @@ public final class RuleNotices {
             retainedUntil = until.isAfter(retainedUntil) ? until : retainedUntil;
         }
 
-        Count(Policy policy, Rule rule) {
+        RuleStatistics(Policy policy, Rule rule) {
             this.rule = rule;
             Predicate minStay = new Predicate.ElapsedIs(ElapsedFact.AGE, Relation.GREATER_OR_EQUAL, policy.minStay());
             this.condition = rule.when() instanceof Predicate.And(List<Predicate> parts)
@@ -77,24 +77,24 @@ public final class RuleNotices {
     public RuleNotices(Policy policy, Instant now) {
         this.policy = policy;
         this.now = now;
-        this.later = now.plus(AHEAD);
+        this.later = now.plus(LOOKAHEAD);
         this.counts = policy.rules().stream()
                 .filter(rule -> rule.pressure() == null && !CapacityPolicy.isBorrowed(rule))
-                .map(rule -> new Count(policy, rule))
+                .map(rule -> new RuleStatistics(policy, rule))
                 .toList();
         // A rule that uses both upload age and file age needs no warning about their difference.
-        this.aged = counts.stream().filter(count -> count.readsAge != count.condition.asksForMtime()).toList();
+        this.aged = counts.stream().filter(count -> count.readsAge != count.condition.dependsOnMtime()).toList();
     }
 
     /** @param weight how many objects this one stands for */
     public void add(Facts facts, double weight) {
         objects += weight;
         Optional<Policy.Retained> retention = policy.retention(facts, now);
-        for (Count count : counts) {
+        for (RuleStatistics count : counts) {
             if (retention.isPresent() && retention.get().rule().equals(count.rule.name())) {
                 count.retain(weight, retention.get().until());
             }
-            if (count.anySpelling.isPresent() && count.rule.judges(facts.place()) && !holds(count, facts)
+            if (count.anySpelling.isPresent() && count.rule.appliesTo(facts.place()) && !holds(count, facts)
                     && count.anySpelling.get().accept(new MemoryEvaluation(facts, now)) == Truth.TRUE) {
                 count.otherSpellings += weight;
             }
@@ -105,8 +105,8 @@ public final class RuleNotices {
                         || count.rule.matches(new MemoryEvaluation(facts, later)) == Truth.TRUE;
             }
         }
-        for (Count count : aged) {
-            if (count.rule.judges(facts.place())) {
+        for (RuleStatistics count : aged) {
+            if (count.rule.appliesTo(facts.place())) {
                 boolean byUpload = holds(count, facts.mtime() == null ? facts : facts.withMtime(null));
                 count.byUpload += byUpload ? weight : 0;
                 count.byFile += (facts.mtime() == null ? byUpload : holds(count, asOldAsItsFile(facts))) ? weight : 0;
@@ -114,7 +114,7 @@ public final class RuleNotices {
         }
     }
 
-    private boolean holds(Count count, Facts facts) {
+    private boolean holds(RuleStatistics count, Facts facts) {
         return count.condition.accept(new MemoryEvaluation(facts, now)) == Truth.TRUE;
     }
 
@@ -124,11 +124,11 @@ public final class RuleNotices {
     }
 
     /** Adds what another thread has counted for the same policy. */
-    public void join(RuleNotices other) {
+    public void merge(RuleNotices other) {
         objects += other.objects;
         for (int rule = 0; rule < counts.size(); rule++) {
-            Count mine = counts.get(rule);
-            Count theirs = other.counts.get(rule);
+            RuleStatistics mine = counts.get(rule);
+            RuleStatistics theirs = other.counts.get(rule);
             mine.matched |= theirs.matched;
             mine.unknown |= theirs.unknown;
             mine.byUpload += theirs.byUpload;
@@ -149,22 +149,22 @@ public final class RuleNotices {
     }
 
     /** @param acting rules that are known to move or delete something, perhaps only between now and a year from now */
-    public List<String> found(Set<String> acting) {
+    public List<String> collect(Set<String> acting) {
         Stream<String> unmatched = counts.stream()
                 .filter(count -> objects > 0 && !count.matched && !acting.contains(count.rule.name()))
-                .map(this::unmatched);
-        Stream<String> ages = aged.stream().filter(count -> Math.abs(count.byFile - count.byUpload) > VERY_DIFFERENT
-                * Math.max(count.byFile, count.byUpload)).map(RuleNotices::ages);
+                .map(this::unmatchedNotice);
+        Stream<String> ages = aged.stream().filter(count -> Math.abs(count.byFile - count.byUpload) > AGE_MISMATCH_SHARE
+                * Math.max(count.byFile, count.byUpload)).map(RuleNotices::ageNotice);
         Stream<String> spellings = counts.stream().filter(count -> count.otherSpellings > 0)
                 .map(count -> String.format(Locale.ROOT, "rule \"%s\" does not expire %,.0f object%s with its text in"
                         + " another Unicode form, as Macs write accents (NFD); add that spelling to the condition",
                         count.rule.name(), count.otherSpellings, count.otherSpellings == 1 ? "" : "s"));
-        return Stream.of(counts.stream().flatMap(RuleNotices::locks), unmatched, ages, spellings)
+        return Stream.of(counts.stream().flatMap(RuleNotices::lockNotices), unmatched, ages, spellings)
                 .flatMap(notices -> notices)
                 .toList();
     }
 
-    private static Stream<String> locks(Count count) {
+    private static Stream<String> lockNotices(RuleStatistics count) {
         if (!(count.rule.then() instanceof Rule.Action.Retain retain)) {
             return Stream.empty();
         }
@@ -182,7 +182,7 @@ public final class RuleNotices {
                 }));
     }
 
-    private String unmatched(Count count) {
+    private String unmatchedNotice(RuleStatistics count) {
         return String.format(Locale.ROOT, "rule \"%s\" matched nothing: %s, now or in a year%s; %s",
                 count.rule.name(),
                 objects == 1 ? "not the only object" : String.format(Locale.ROOT, "none of %,.0f objects", objects),
@@ -193,7 +193,7 @@ public final class RuleNotices {
                         : "if it should, compare its condition with the keys, sizes and times");
     }
 
-    private static String ages(Count count) {
+    private static String ageNotice(RuleStatistics count) {
         return String.format(Locale.ROOT, count.readsAge
                 ? "rule \"%s\" matches %,.0f objects now by object.age, which counts from the upload, and would match %,.0f by"
                         + " object.fileAge, which counts from the time of the file that the client recorded"

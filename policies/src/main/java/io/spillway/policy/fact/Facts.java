@@ -31,10 +31,10 @@ public record Facts(@Nullable String account, @Nullable String container, @Nulla
         @Nullable Instant lockedUntil, Place place, @Nullable Instant mtime, @Nullable Map<String, String> metadata,
         List<Instant> reads, Map<Integer, Folder> folders) {
     /** The number of recent reads that are recorded per version. They fit one row. */
-    public static final int MOST_READS = 100;
+    public static final int MAX_READS = 100;
 
     /** The policy-language name of a version's position among the versions of its key. */
-    public static final String PLACE = "object.versions";
+    public static final String VERSION_POSITION = "object.versions";
 
     /** Whether the object is locked, as a policy writes it. */
     public static final String LOCKED = "object.locked";

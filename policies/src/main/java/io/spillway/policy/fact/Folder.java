@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Folder(String prefix, @Nullable Long size, @Nullable Instant written, @Nullable Instant used) {
     /** Each depth that a policy names costs one more pass over a bucket. */
-    public static final int DEEPEST = 10;
+    public static final int MAX_DEPTH = 10;
 
     /** The figures of a folder. To add up all three takes twice as long as one. */
     public enum Figure {

@@ -11,7 +11,7 @@ import io.spillway.policy.fact.Facts.ElapsedFact;
 /** Adds up the folders of objects that come in any order, such as the rows of an inventory. For one thread. */
 public final class FolderTotals {
     /** This many folders take about 50 MB of heap. */
-    public static final int MOST = 250_000;
+    public static final int MAX_FOLDERS = 250_000;
 
     private final List<Integer> depths;
     private final Map<String, Folder> folders = new HashMap<>();
@@ -26,7 +26,7 @@ public final class FolderTotals {
         object.createdKnown().ifPresent(written -> {
             Instant used = object.start(ElapsedFact.IDLE).filter(written::isBefore).orElse(written);
             depths.forEach(depth -> prefix(object, depth).ifPresent(prefix -> {
-                if (folders.size() < MOST || folders.containsKey(name(object, prefix))) {
+                if (folders.size() < MAX_FOLDERS || folders.containsKey(name(object, prefix))) {
                     folders.merge(name(object, prefix), new Folder(prefix, object.sizeKnown().orElse(0), written, used),
                             Folder::plus);
                 } else {
@@ -36,7 +36,7 @@ public final class FolderTotals {
         });
     }
 
-    /** False if there were more than {@link #MOST} folders; the further ones are unknown. */
+    /** False if there were more than {@link #MAX_FOLDERS} folders; the further ones are unknown. */
     public boolean isComplete() {
         return complete;
     }

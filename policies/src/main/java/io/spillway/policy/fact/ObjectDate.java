@@ -98,7 +98,7 @@ public record ObjectDate(Origin origin, List<Step> steps, ZoneId zone) {
     }
 
     /** Returns a lower bound of the time from the origin to the date. */
-    public Duration shortest() {
+    public Duration minOffset() {
         return steps.stream().map(step -> switch (step) {
             case Step.Exact(Duration duration) -> duration;
             case Step.Months(long count) -> Duration.ofDays(count / 12 * 365 + count % 12 * 28).minus(SLACK);
@@ -107,7 +107,7 @@ public record ObjectDate(Origin origin, List<Step> steps, ZoneId zone) {
     }
 
     /** Returns an upper bound of the time from the origin to the date. */
-    public Duration longest() {
+    public Duration maxOffset() {
         return steps.stream().map(step -> switch (step) {
             case Step.Exact(Duration duration) -> duration;
             case Step.Months(long count) -> Duration.ofDays(count / 12 * 366 + count % 12 * 31).plus(SLACK);
@@ -118,14 +118,14 @@ public record ObjectDate(Origin origin, List<Step> steps, ZoneId zone) {
     /**
      * Formats the offset for display, as in {@code 7 years}, or returns empty if the steps are not a plain duration.
      */
-    public Optional<String> length(Function<Duration, String> durations) {
+    public Optional<String> formatOffset(Function<Duration, String> durations) {
         return steps.isEmpty() || steps.contains(new Step.EndOfYear())
                 ? Optional.empty()
                 : Optional.of(steps.stream().map(step -> text(step, durations)).collect(Collectors.joining(" ")));
     }
 
     /** Formats the date for display. It must count from {@code object.created} or {@code object.mtime}. */
-    public String written(Function<Duration, String> durations) {
+    public String format(Function<Duration, String> durations) {
         String text = origin.fact() == ElapsedFact.FILE_AGE ? Facts.MTIME : "object.created";
         for (Step step : steps) {
             text = step instanceof Step.EndOfYear ? "endOfYear(" + text + ")" : text + " + " + text(step, durations);

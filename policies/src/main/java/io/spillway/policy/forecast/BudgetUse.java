@@ -34,27 +34,27 @@ public final class BudgetUse {
     public BudgetUse(Budget budget, Map<Limit, Double> spent, Instant from) {
         this.budget = budget;
         this.periods = budget.limits().stream()
-                .map(limit -> new Period(limit, spent.getOrDefault(limit, 0.0), budget.next(limit, from))).toList();
+                .map(limit -> new Period(limit, spent.getOrDefault(limit, 0.0), budget.nextPeriodStart(limit, from))).toList();
     }
 
     /**
      * Charges the budget for as many objects of this size as fit.
      *
-     * @param needed whether they move regardless of the budget, as under a capacity rule
+     * @param mandatory whether they move regardless of the budget, as under a capacity rule
      */
-    public Grant take(Destination to, long size, double count, boolean needed, Instant now) {
-        turn(now);
+    public Grant reserve(Destination to, long size, double count, boolean mandatory, Instant now) {
+        resetExpiredPeriods(now);
         double[] each = new double[periods.size()];
         Grant grant = new Grant(count, now);
         for (int i = 0; i < each.length; i++) {
             Period period = periods.get(i);
             Money charge = charge(period.limit, to, size);
-            if (!charge.complete() && !needed) {
+            if (!charge.complete() && !mandatory) {
                 return new Grant(0, Instant.MAX);
             }
             each[i] = charge.complete() ? charge.amount() : 0;
-            double fitting = period.limit.fitting(period.used, each[i]);
-            if (!needed && fitting < grant.count) {
+            double fitting = period.limit.remainingMoves(period.used, each[i]);
+            if (!mandatory && fitting < grant.count) {
                 grant = new Grant(fitting, period.ends);
             }
         }
@@ -74,19 +74,19 @@ public final class BudgetUse {
     }
 
     /** Consumes up to {@code wanted} bytes of a target's budget, and returns the bytes granted. */
-    double takeBytes(double wanted, Instant now) {
-        turn(now);
+    double reserveBytes(double wanted, Instant now) {
+        resetExpiredPeriods(now);
         double bytes = Math.max(0,
-                periods.stream().mapToDouble(period -> period.limit.most() - period.used).reduce(wanted, Math::min));
+                periods.stream().mapToDouble(period -> period.limit.max() - period.used).reduce(wanted, Math::min));
         periods.forEach(period -> period.used += bytes);
         return bytes;
     }
 
-    private void turn(Instant now) {
+    private void resetExpiredPeriods(Instant now) {
         for (Period period : periods) {
             if (!now.isBefore(period.ends)) {
                 period.used = 0;
-                period.ends = budget.next(period.limit, now);
+                period.ends = budget.nextPeriodStart(period.limit, now);
             }
         }
     }

@@ -7,7 +7,7 @@ import java.util.Optional;
 /** Versions that a replay treats as one, with their state in it. They count as if each had their mean size. */
 public final class Cohort {
     /** Denotes the local volumes in place of a target's name. */
-    public static final String HERE = "";
+    public static final String LOCAL = "";
 
     /** Bucket by bucket, old versions first, by key, the latest first. */
     static final Comparator<Cohort> RUN_ORDER = Comparator.comparing(Cohort::expected)
@@ -25,18 +25,18 @@ public final class Cohort {
     double bytes;
     double parts;
 
-    /** {@link #HERE}, or the target that the versions were moved to. */
-    String place;
+    /** {@link #LOCAL}, or the target that the versions were moved to. */
+    String location;
     /** The storage policy that a rule last assigned; empty if none has. */
     String storagePolicy = "";
     /** Tracks the cohort's bytes in a target, including protection copies. */
-    Optional<Packs.Share> share = Optional.empty();
-    Optional<Replay.Stay> stay = Optional.empty();
-    Optional<Replay.Stay> copy = Optional.empty();
+    Optional<PackModel.PackSlice> share = Optional.empty();
+    Optional<Replay.Residency> stay = Optional.empty();
+    Optional<Replay.Residency> copy = Optional.empty();
     /** The first tick at which the versions may be tiered or expire. */
     int stays;
     /** The tick of the next run that evaluates the cohort. */
-    int wake;
+    int nextRunTick;
     boolean moving;
     /** When a rule last hid or deleted the versions. */
     Instant expired = Instant.MIN;
@@ -59,7 +59,7 @@ public final class Cohort {
         this.count = count;
         this.bytes = bytes;
         this.parts = parts;
-        this.place = origin();
+        this.location = origin();
         this.stays = traits.stays;
     }
 
@@ -82,7 +82,7 @@ public final class Cohort {
 
     /** Returns the versions' location at the start of the forecast. */
     public String origin() {
-        return traits.copy ? HERE : traits.target;
+        return traits.copy ? LOCAL : traits.target;
     }
 
     /** Whether the versions are projected future writes. */
@@ -105,7 +105,7 @@ public final class Cohort {
         count = kept;
         bytes -= rest.bytes;
         parts -= rest.parts;
-        rest.place = place;
+        rest.location = location;
         rest.storagePolicy = storagePolicy;
         rest.share = share;
         rest.stay = stay;

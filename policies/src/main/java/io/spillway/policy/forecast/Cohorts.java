@@ -13,8 +13,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.spillway.policy.Policy;
-import io.spillway.policy.due.Outlooks;
-import io.spillway.policy.due.Outlooks.Alike;
+import io.spillway.policy.due.OutlookCache;
+import io.spillway.policy.due.OutlookCache.ObjectGroup;
 import io.spillway.policy.forecast.Cohort.Traits;
 
 /**
@@ -24,7 +24,7 @@ import io.spillway.policy.forecast.Cohort.Traits;
  */
 public final class Cohorts {
     /** This many cohorts take about 4 MB, and one second to replay a year under a daily budget. */
-    private static final int MOST = 10_000;
+    private static final int MAX_COHORTS = 10_000;
     /** From this grain on, buckets and ages no longer keep versions apart. */
     private static final int ACROSS_BUCKETS = 4;
 
@@ -35,7 +35,7 @@ public final class Cohorts {
     private final boolean protects;
     private final List<Cohort> single = new ArrayList<>();
     private final Map<Traits, Cohort> merged = new LinkedHashMap<>();
-    private final Map<String, Backups.Bucket> buckets = new HashMap<>();
+    private final Map<String, BackupModel.Bucket> buckets = new HashMap<>();
     /** The number of ticks that count as one when versions are merged; 0 before any merging. */
     private int grain;
 
@@ -49,7 +49,7 @@ public final class Cohorts {
     }
 
     /** The next versions are the noncurrent ones behind this one, or behind a delete marker. */
-    public void beginKey(Optional<Version> current, Outlooks outlooks) {
+    public void beginKey(Optional<Version> current, OutlookCache outlooks) {
         timelines.beginKey(
                 current.map(version -> timelines.of(version, outlooks.of(version.facts()), /* expected= */ false)));
     }
@@ -60,18 +60,18 @@ public final class Cohorts {
     }
 
     /** Adds {@code count} versions like this one, with their bytes and the parts of their uploads. */
-    public void add(Version version, Alike alike, double count, double bytes, double parts, boolean expected) {
+    public void add(Version version, ObjectGroup alike, double count, double bytes, double parts, boolean expected) {
         String bucket = Objects.requireNonNullElse(version.facts().container(), "");
-        Backups.Bucket file = buckets.computeIfAbsent(bucket, _ -> new Backups.Bucket());
+        BackupModel.Bucket file = buckets.computeIfAbsent(bucket, _ -> new BackupModel.Bucket());
         if (!expected) {
             file.add(count, version.target().isEmpty() && version.size() <= inlineBytes ? bytes : 0);
         }
         Timeline timeline = timelines.of(version, alike, expected);
         if (!timeline.isIdle() || protects || version.target().isPresent()) {
             Optional<Instant> fileTime = Optional.ofNullable(version.facts().mtime());
-            add(new Cohort(new Traits(bucket, timeline, version.target().orElse(Cohort.HERE), version.copy(),
-                    ticks.from(version.stays()), ticks.from(version.busy()), sizeClass(version.size()),
-                    Packs.ageGroup(version.created(), fileTime, ticks.at(0)), expected), version.created(), fileTime,
+            add(new Cohort(new Traits(bucket, timeline, version.target().orElse(Cohort.LOCAL), version.copy(),
+                    ticks.tickAtOrAfter(version.pinnedUntil()), ticks.tickAtOrAfter(version.busyUntil()), sizeClass(version.size()),
+                    PackModel.ageGroup(version.created(), fileTime, ticks.at(0)), expected), version.created(), fileTime,
                     Objects.requireNonNullElse(version.facts().key(), ""), version.facts().place().isCurrent(), count,
                     bytes,
                     parts));
@@ -84,7 +84,7 @@ public final class Cohorts {
         } else {
             merge(cohort);
         }
-        while (single.size() + merged.size() > MOST && grain < Math.max(ACROSS_BUCKETS, ticks.count())) {
+        while (single.size() + merged.size() > MAX_COHORTS && grain < Math.max(ACROSS_BUCKETS, ticks.count())) {
             List<Cohort> all = all();
             single.clear();
             merged.clear();
@@ -104,7 +104,7 @@ public final class Cohorts {
 
     public void join(Cohorts other) {
         other.all().forEach(this::add);
-        other.buckets.forEach((name, file) -> buckets.computeIfAbsent(name, _ -> new Backups.Bucket()).join(file));
+        other.buckets.forEach((name, file) -> buckets.computeIfAbsent(name, _ -> new BackupModel.Bucket()).join(file));
     }
 
     List<Cohort> all() {
@@ -112,7 +112,7 @@ public final class Cohorts {
                 .sorted(Cohort.RUN_ORDER).toList();
     }
 
-    Map<String, Backups.Bucket> buckets() {
+    Map<String, BackupModel.Bucket> buckets() {
         return buckets;
     }
 

@@ -27,11 +27,11 @@ public final class Replay {
     private final Function<String, Destination> destinations;
     private final Observer observer;
     private final Ticks ticks;
-    private final Agenda agenda;
+    private final SimulatedScheduler agenda;
     private final TrafficLog log;
-    private final Backups backups;
-    private final Packs packs;
-    private final Transfers transfers;
+    private final BackupModel backups;
+    private final PackModel packs;
+    private final TransferModel transfers;
     private final BudgetUse budget;
     private final List<Cohort> cohorts;
     /** The cohorts to evaluate, by run. An entry is stale if its cohort has been rescheduled. */
@@ -42,10 +42,10 @@ public final class Replay {
 
     /** Receives the replay's events in time order. A cohort's amounts are valid only during the call. */
     public interface Observer {
-        Stay arrived(Cohort cohort, Move move);
+        Residency onArrival(Cohort cohort, Move move);
 
         /** @param place where the versions are */
-        void expired(Cohort cohort, Rule rule, String place, Instant at);
+        void onExpiry(Cohort cohort, Rule rule, String place, Instant at);
     }
 
     /**
@@ -60,9 +60,9 @@ public final class Replay {
             double reads) {}
 
     /** The period that moved versions spend at their destination. */
-    public interface Stay {
+    public interface Residency {
         /** Reports that this part of the moved versions has left the destination. */
-        void ends(Cohort cohort, Instant at);
+        void onDeparture(Cohort cohort, Instant at);
     }
 
     public record Amount(double objects, double bytes) {}
@@ -87,40 +87,40 @@ public final class Replay {
         this.observer = observer;
         this.ticks = all.ticks();
         this.cohorts = new ArrayList<>(all.all());
-        this.agenda = new Agenda(ticks.at(0), ticks.end());
+        this.agenda = new SimulatedScheduler(ticks.at(0), ticks.end());
         this.log = new TrafficLog(ticks.at(0), ticks.end());
-        this.backups = new Backups(agenda, log, all.buckets(), policy, conditions);
-        this.packs = new Packs(agenda, log, backups, conditions, destinations);
+        this.backups = new BackupModel(agenda, log, all.buckets(), policy, conditions);
+        this.packs = new PackModel(agenda, log, backups, conditions, destinations);
         this.budget = new BudgetUse(policy.budget(), conditions.spent(), ticks.at(0));
-        this.transfers = new Transfers(policy, conditions, ticks, agenda, log, packs, backups, observer,
+        this.transfers = new TransferModel(policy, conditions, ticks, agenda, log, packs, backups, observer,
                 cohort -> wake(cohort, 0));
     }
 
     public Result play() {
-        cohorts.stream().filter(cohort -> !cohort.traits.target().equals(Cohort.HERE))
+        cohorts.stream().filter(cohort -> !cohort.traits.target().equals(Cohort.LOCAL))
                 .collect(Collectors.groupingBy(cohort -> List.of(cohort.traits.target(), cohort.traits.bucket())))
-                .forEach((where, there) -> Packs
-                        .loads(there, destinations.apply(where.getFirst()), cohort -> cohort.traits.ageClass())
-                        .forEach(packs::existing));
-        for (int run = 0; run < ticks.count(); run = ticks.run(run + 1)) {
+                .forEach((where, there) -> PackModel
+                        .groupIntoBatches(there, destinations.apply(where.getFirst()), cohort -> cohort.traits.ageClass())
+                        .forEach(packs::addExisting));
+        for (int run = 0; run < ticks.count(); run = ticks.runAtOrAfter(run + 1)) {
             int number = run;
-            agenda.at(ticks.at(run), () -> run(number));
+            agenda.scheduleAt(ticks.at(run), () -> run(number));
         }
         cohorts.forEach(cohort -> wake(cohort, cohort.traits.timeline().steps().getFirst().tick()));
         Stream<String> holding = cohorts.stream().flatMap(cohort -> cohort.share.stream())
                 .flatMap(share -> Destination.members(share.target()).stream());
         conditions.upkeep().ifPresent(upkeep -> Stream.concat(policy.targets(), holding).distinct().forEach(target -> {
-            var audits = new Audits(agenda, log, upkeep, packs, destinations.apply(target));
+            var audits = new AuditModel(agenda, log, upkeep, packs, destinations.apply(target));
             audits.start();
             if (policy.protect().target().equals(Optional.of(target))) {
                 audits.startBackupChecks(backups.files());
-                audits.startRivalWatch(policy.protect().every());
+                audits.startTimelineChecks(policy.protect().every());
             }
-            agenda.every(upkeep.backupEvery(), times -> backups.scheduled(target, times));
+            agenda.scheduleEvery(upkeep.backupEvery(), times -> backups.runScheduledBackup(target, times));
         }));
         agenda.play();
         Amount backlog = amount(cohort -> cohort.backlog);
-        return new Result(log, transfers.finish(backlog.bytes).filter(_ -> unpriced.isEmpty()), backlog, budgetBinds,
+        return new Result(log, transfers.estimateFinish(backlog.bytes).filter(_ -> unpriced.isEmpty()), backlog, budgetBinds,
                 unpriced,
                 amount(cohort -> cohort.hidden && !cohort.deleted),
                 amount(cohort -> cohort.traits.timeline().first(Kind.LOCKED).isPresent()),
@@ -133,16 +133,16 @@ public final class Replay {
     }
 
     private void wake(Cohort cohort, int from) {
-        cohort.wake = ticks.run(Math.max(from, tick + 1));
-        if (cohort.wake < ticks.count()) {
-            due.computeIfAbsent(cohort.wake, _ -> new ArrayList<>()).add(cohort);
+        cohort.nextRunTick = ticks.runAtOrAfter(Math.max(from, tick + 1));
+        if (cohort.nextRunTick < ticks.count()) {
+            due.computeIfAbsent(cohort.nextRunTick, _ -> new ArrayList<>()).add(cohort);
         }
     }
 
     private void run(int number) {
         tick = number;
         List<Cohort> woken = Objects.requireNonNullElse(due.remove(tick), List.<Cohort>of()).stream()
-                .filter(cohort -> cohort.wake == tick && !cohort.deleted).distinct()
+                .filter(cohort -> cohort.nextRunTick == tick && !cohort.deleted).distinct()
                 .sorted(Cohort.RUN_ORDER).toList();
         List<Cohort> parts = policy.protect().target()
                 .map(target -> woken.stream().flatMap(cohort -> protect(cohort, target).stream()).toList())
@@ -175,9 +175,9 @@ public final class Replay {
         if (rule.isPresent() && rule.get().then() instanceof Action.Store(String wanted) && !cohort.deleted
                 && !wanted.equals(cohort.storagePolicy)) {
             cohort.storagePolicy = wanted;
-            backups.changed(cohort.traits.bucket(), cohort.count, 0);
+            backups.recordChanges(cohort.traits.bucket(), cohort.count, 0);
         }
-        Optional<String> target = rule.flatMap(deciding -> wanted(cohort, deciding));
+        Optional<String> target = rule.flatMap(deciding -> transferTarget(cohort, deciding));
         cohort.backlog = target.isPresent() ? cohort.backlog || tick == 0 : cohort.backlog && cohort.moving;
         if (target.isPresent()) {
             move(cohort, rule.get(), target.get());
@@ -194,22 +194,22 @@ public final class Replay {
     }
 
     /** The target that a rule moves the cohort to, or recalls it from. */
-    private Optional<String> wanted(Cohort cohort, Rule rule) {
-        boolean here = cohort.place.equals(Cohort.HERE);
+    private Optional<String> transferTarget(Cohort cohort, Rule rule) {
+        boolean here = cohort.location.equals(Cohort.LOCAL);
         if (cohort.bytes == 0 || cohort.moving || cohort.traits.busy() > tick) {
             return Optional.empty();
         }
         return rule.then() instanceof Action.Tier tier
                 ? Optional.of(tier.target()).filter(
-                        to -> !to.equals(cohort.place) && cohort.stays <= tick && (here || rule.pressure() == null))
-                : Optional.of(cohort.place).filter(_ -> rule.then() instanceof Action.Recall && !here);
+                        to -> !to.equals(cohort.location) && cohort.stays <= tick && (here || rule.pressure() == null))
+                : Optional.of(cohort.location).filter(_ -> rule.then() instanceof Action.Recall && !here);
     }
 
     private void move(Cohort cohort, Rule rule, String target) {
         if (rule.then() instanceof Action.Recall) {
-            cohort.stays = Math.max(cohort.stays, ticks.from(agenda.now().plus(policy.minStay())));
+            cohort.stays = Math.max(cohort.stays, ticks.tickAtOrAfter(agenda.now().plus(policy.minStay())));
         } else {
-            BudgetUse.Grant grant = budget.take(destinations.apply(target), cohort.size(), cohort.count,
+            BudgetUse.Grant grant = budget.reserve(destinations.apply(target), cohort.size(), cohort.count,
                     rule.pressure() != null, agenda.now());
             if (grant.count() < cohort.count) {
                 budgetBinds = true;
@@ -217,11 +217,11 @@ public final class Replay {
                     unpriced.add(target);
                 }
                 if (grant.count() == 0) {
-                    sleep(cohort, ticks.from(grant.retry()));
+                    sleep(cohort, ticks.tickAtOrAfter(grant.retry()));
                     return;
                 }
                 cohorts.add(cohort.split(grant.count()));
-                sleep(cohorts.getLast(), ticks.from(grant.retry()));
+                sleep(cohorts.getLast(), ticks.tickAtOrAfter(grant.retry()));
             }
         }
         send(cohort, Optional.of(rule), target).forEach(part -> sleep(part, Integer.MAX_VALUE));
@@ -234,18 +234,18 @@ public final class Replay {
     }
 
     private void expire(Cohort cohort, Timeline.Step step) {
-        observer.expired(cohort, policy.rules().get(step.rule()), cohort.place, agenda.now());
-        backups.changed(cohort.traits.bucket(), cohort.count, 0);
+        observer.onExpiry(cohort, policy.rules().get(step.rule()), cohort.location, agenda.now());
+        backups.recordChanges(cohort.traits.bucket(), cohort.count, 0);
         cohort.backlog = false;
         cohort.expired = agenda.now();
         if (step.kind() == Kind.HIDES) {
             cohort.hidden = true;
         } else {
             cohort.deleted = true;
-            transfers.setAside(cohort);
-            agenda.after(
+            transfers.scheduleHistoryRelease(cohort);
+            agenda.scheduleAfter(
                     Collections.max(List.of(conditions.delay(Conditions.Upkeep::undelete), policy.protect().history())),
-                    () -> transfers.leave(cohort).run());
+                    () -> transfers.detachRemoteData(cohort).run());
         }
     }
 }

@@ -12,7 +12,7 @@ import io.spillway.policy.Policy;
 /** The instants at which the engine consults a policy: its runs, and the openings of its window after them. The first is a run. */
 public final class Ticks {
     /** More frequent runs count as hourly, which bounds a year to some thousand ticks. */
-    private static final Duration CLOSEST = Duration.ofHours(1).minusNanos(1);
+    private static final Duration MIN_RUN_SPACING = Duration.ofHours(1).minusNanos(1);
 
     private final Instant[] instants;
     private final BitSet runs = new BitSet();
@@ -22,15 +22,15 @@ public final class Ticks {
         this.end = end;
         TreeMap<Instant, Boolean> all = new TreeMap<>(Map.of(from, true));
         for (Instant run = from; run
-                .isBefore(end); run = policy.run().next(run.equals(from) ? run : run.plus(CLOSEST))) {
+                .isBefore(end); run = policy.run().next(run.equals(from) ? run : run.plus(MIN_RUN_SPACING))) {
             all.put(run, true);
-            Instant opens = policy.window().opens(run);
+            Instant opens = policy.window().nextOpenTime(run);
             if (opens.isBefore(end)) {
                 all.putIfAbsent(opens, false);
             }
         }
         instants = all.keySet().toArray(Instant[]::new);
-        all.forEach((instant, isRun) -> runs.set(from(instant), isRun));
+        all.forEach((instant, isRun) -> runs.set(tickAtOrAfter(instant), isRun));
     }
 
     /** Returns the number of ticks, which also serves as the tick for "at or after the end". */
@@ -47,7 +47,7 @@ public final class Ticks {
     }
 
     /** The first tick that is not before an instant. */
-    int from(Instant instant) {
+    int tickAtOrAfter(Instant instant) {
         if (!instant.isAfter(instants[0])) {
             return 0;
         }
@@ -56,7 +56,7 @@ public final class Ticks {
     }
 
     /** The first run that is not before a tick. */
-    int run(int tick) {
+    int runAtOrAfter(int tick) {
         int run = runs.nextSetBit(tick);
         return run < 0 ? count() : run;
     }

@@ -14,7 +14,7 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.due.Outlook;
-import io.spillway.policy.due.Outlooks.Alike;
+import io.spillway.policy.due.OutlookCache.ObjectGroup;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Timelines {
     /** Only this many of the nearest newer versions affect a version's position. */
-    private static final int MOST_NEWER = 100;
+    private static final int MAX_NEWER_VERSIONS = 100;
 
     private final Policy policy;
     private final Optional<PolicyVersion> pressed;
@@ -49,8 +49,8 @@ final class Timelines {
         this.pressed = conditions.pressed().filter(next -> !next.equals(policy))
                 .map(next -> new PolicyVersion(next, 0));
         this.ticks = ticks;
-        this.ownLocks = policy.asksForOwnLocks();
-        this.judgesOld = policy.judgesOld(false);
+        this.ownLocks = policy.dependsOnOwnLocks();
+        this.judgesOld = policy.appliesToNoncurrent(false);
         policy.rules().forEach(rule -> positions.put(rule.name(), positions.size()));
     }
 
@@ -63,14 +63,14 @@ final class Timelines {
                 .ifPresent(step -> newer.add(new Newer(step.tick() + 1, ticks.at(marked - 1))));
     }
 
-    Timeline of(Version version, Alike alike, boolean expected) {
-        int born = expected ? ticks.from(version.created()) : 0;
+    Timeline of(Version version, ObjectGroup alike, boolean expected) {
+        int born = expected ? ticks.tickAtOrAfter(version.created()) : 0;
         List<Step> steps = new ArrayList<>(4);
         steps.add(new Step(born, Kind.DECIDES, Timeline.NO_RULE));
         if (version.facts().place().isCurrent()) {
             current(version, expected
                     ? terms(version, alike.factsIfWritten(version.created()))
-                    : ownLocks ? terms(version, version.facts()) : alike.terms(version.facts()), born, steps);
+                    : ownLocks ? terms(version, version.facts()) : alike.intervals(version.facts()), born, steps);
         } else {
             noncurrent(version, steps);
         }
@@ -78,10 +78,10 @@ final class Timelines {
     }
 
     /** Only a versioned bucket can have object lock. */
-    private List<Outlook.Term> terms(Version version, Facts facts) {
+    private List<Outlook.RuleInterval> terms(Version version, Facts facts) {
         return (ownLocks && version.versioned()
-                ? Outlook.locking(policy, facts, ticks.at(0))
-                : Outlook.of(policy, facts)).terms();
+                ? Outlook.withOwnLocks(policy, facts, ticks.at(0))
+                : Outlook.of(policy, facts)).intervals();
     }
 
     private boolean isHeldAsItIs(Version version, int tick) {
@@ -89,7 +89,7 @@ final class Timelines {
                 .filter(Action.Hold.class::isInstance).isPresent();
     }
 
-    private void current(Version version, List<Outlook.Term> terms, int born, List<Step> steps) {
+    private void current(Version version, List<Outlook.RuleInterval> terms, int born, List<Step> steps) {
         Facts facts = version.facts();
         int from = born;
         if (born == 0 && pressed.isPresent()
@@ -101,13 +101,13 @@ final class Timelines {
             add(steps, 0, Kind.DECIDES, position(verdict.rule()));
             add(steps, from, Kind.DECIDES, Timeline.NO_RULE);
         }
-        follow(version, terms, version.versioned() && !facts.place().marker() ? Kind.HIDES : Kind.DELETES,
+        addSteps(version, terms, version.versioned() && !facts.place().marker() ? Kind.HIDES : Kind.DELETES,
                 from, ticks.count(), steps);
         if (judgesOld && steps.getLast().kind() == Kind.HIDES) {
             int hidden = steps.getLast().tick();
             // The marker is written a moment after its run began.
             Place behind = new Place(2, ticks.at(hidden).plusMillis(1), false);
-            follow(version, terms(version, facts.withPlace(behind)), Kind.DELETES, hidden + 1,
+            addSteps(version, terms(version, facts.withPlace(behind)), Kind.DELETES, hidden + 1,
                     ticks.count(), steps);
         }
     }
@@ -131,25 +131,25 @@ final class Timelines {
                 until = other.gone > from ? Math.min(until, other.gone) : until;
             }
             Facts facts = version.facts().withPlace(new Place(Math.max(2, number), replaced, now.marker()));
-            follow(version, terms(version, facts), Kind.DELETES, from, until, steps);
+            addSteps(version, terms(version, facts), Kind.DELETES, from, until, steps);
             from = until;
         }
         newer.addFirst(
                 new Newer(steps.getLast().kind() == Kind.DELETES ? steps.getLast().tick() + 1 : Integer.MAX_VALUE,
                         now.replaced()));
-        if (newer.size() > MOST_NEWER) {
+        if (newer.size() > MAX_NEWER_VERSIONS) {
             newer.removeLast();
         }
     }
 
     /** Adds the steps between two ticks, and stops at an expiry. */
-    private void follow(Version version, List<Outlook.Term> terms, Kind expiry, int from, int until, List<Step> steps) {
-        for (Outlook.Term term : terms) {
-            int begin = Math.max(from, ticks.from(term.from()));
-            int end = Math.min(until, ticks.from(term.until()));
+    private void addSteps(Version version, List<Outlook.RuleInterval> terms, Kind expiry, int from, int until, List<Step> steps) {
+        for (Outlook.RuleInterval term : terms) {
+            int begin = Math.max(from, ticks.tickAtOrAfter(term.from()));
+            int end = Math.min(until, ticks.tickAtOrAfter(term.until()));
             if (ownLocks && begin < end && term.rule().isHold() && !isHeldAsItIs(version, begin)) {
                 // Protection copies a version before its first run locks it.
-                begin = Math.max(begin, ticks.run(steps.getFirst().tick()) + 1);
+                begin = Math.max(begin, ticks.runAtOrAfter(steps.getFirst().tick()) + 1);
             }
             if (begin >= end) {
                 continue;
@@ -158,11 +158,11 @@ final class Timelines {
             if (term.rule().then() instanceof Action.Expire) {
                 int free = expiry == Kind.HIDES
                         ? 0
-                        : ticks.from(Objects.requireNonNullElse(version.facts().lockedUntil(), Instant.MIN));
+                        : ticks.tickAtOrAfter(Objects.requireNonNullElse(version.facts().lockedUntil(), Instant.MIN));
                 if (free > begin) {
                     add(steps, begin, Kind.LOCKED, rule);
                 }
-                int run = ticks.run(Math.max(Math.max(begin, free), ticks.from(version.stays())));
+                int run = ticks.runAtOrAfter(Math.max(Math.max(begin, free), ticks.tickAtOrAfter(version.pinnedUntil())));
                 if (run < end) {
                     add(steps, run, expiry, rule);
                     return;

@@ -13,7 +13,7 @@ public record Traffic(double uploads, double parts, double listings, double read
         double egress, double byteDays) {
     public static final Traffic NONE = new Traffic(0, 0, 0, 0, 0, 0, 0, 0);
     /** The reads of one inspection of a bucket: its existence, versioning and lifecycle rules. */
-    public static final int INSPECTION = 3;
+    public static final int READS_PER_INSPECTION = 3;
 
     static Traffic uploading(double uploads, double parts, double bytes) {
         return new Traffic(uploads, parts, 0, 0, 0, bytes, 0, 0);
@@ -23,11 +23,11 @@ public record Traffic(double uploads, double parts, double listings, double read
         return new Traffic(0, 0, 0, reads, 0, 0, bytes, 0);
     }
 
-    static Traffic asking(double listings, double checks) {
+    static Traffic metadataRequests(double listings, double checks) {
         return new Traffic(0, 0, listings, 0, checks, 0, 0, 0);
     }
 
-    public Traffic storing(double other) {
+    public Traffic withByteDays(double other) {
         return new Traffic(uploads, parts, listings, reads, checks, ingress, egress, other);
     }
 

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** Each target's billable traffic, by day and purpose, in a replay. It does not change after the replay. */
 public final class TrafficLog {
-    private static final double DAY = Duration.ofDays(1).toMillis();
+    private static final double MILLIS_PER_DAY = Duration.ofDays(1).toMillis();
 
     private final Instant from;
     private final double end;
@@ -38,7 +38,7 @@ public final class TrafficLog {
 
         void change(double at, double bytes) {
             int day = (int) at;
-            daily[day] = daily[day].plus(Traffic.NONE.storing(bytes * (day + 1 - at)));
+            daily[day] = daily[day].plus(Traffic.NONE.withByteDays(bytes * (day + 1 - at)));
             changes[day + 1] += bytes;
         }
     }
@@ -57,14 +57,14 @@ public final class TrafficLog {
     }
 
     /** Records a change in stored bytes from this instant on. */
-    void store(String target, Purpose purpose, Instant at, double bytes) {
+    void recordStorage(String target, Purpose purpose, Instant at, double bytes) {
         series(target, purpose).forEach(series -> {
             series.change(Math.min(day(at), end), bytes);
             series.change(end, -bytes);
         });
     }
 
-    void move(Instant at, double bytes) {
+    void recordMove(Instant at, double bytes) {
         moved[(int) day(at)] += bytes;
     }
 
@@ -75,7 +75,7 @@ public final class TrafficLog {
     }
 
     private double day(Instant at) {
-        return (at.toEpochMilli() - from.toEpochMilli()) / DAY;
+        return (at.toEpochMilli() - from.toEpochMilli()) / MILLIS_PER_DAY;
     }
 
     public List<String> targets() {
@@ -83,7 +83,7 @@ public final class TrafficLog {
     }
 
     /** Returns the bytes that rules tiered or recalled in the first {@code until} days. */
-    public double moved(int until) {
+    public double movedBytes(int until) {
         return Arrays.stream(moved).limit(until).sum();
     }
 
@@ -95,7 +95,7 @@ public final class TrafficLog {
             double stored = 0;
             for (int day = 0; series != null && day < Math.min(until, days); day++) {
                 stored += series.changes[day];
-                sum = day < first ? sum : sum.plus(series.daily[day]).plus(Traffic.NONE.storing(stored));
+                sum = day < first ? sum : sum.plus(series.daily[day]).plus(Traffic.NONE.withByteDays(stored));
             }
         }
         return sum;

@@ -11,11 +11,11 @@ import io.spillway.policy.fact.Facts;
  * @param facts with size and creation
  * @param target that holds its bytes, or that they are on their way to
  * @param copy whether the bytes there are only a protecting copy
- * @param stays until when rules leave it alone after a recall; {@link Instant#MIN} otherwise
- * @param busy until when its last move waits for the release; {@link Instant#MIN} otherwise
+ * @param pinnedUntil until when rules leave it alone after a recall; {@link Instant#MIN} otherwise
+ * @param busyUntil until when its last move waits for the release; {@link Instant#MIN} otherwise
  * @param versioned whether its bucket has versioning enabled
  */
-public record Version(Facts facts, Optional<String> target, boolean copy, Instant stays, Instant busy,
+public record Version(Facts facts, Optional<String> target, boolean copy, Instant pinnedUntil, Instant busyUntil,
         boolean versioned) {
     public long size() {
         return facts.sizeKnown().orElseThrow();

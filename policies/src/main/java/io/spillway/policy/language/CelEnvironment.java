@@ -63,7 +63,7 @@ final class CelEnvironment {
                         CelMacro.newGlobalMacro(Vocabulary.FOLDER, 1,
                                 (factory, _, depth) -> folder(factory, depth.getFirst())),
                         CelMacro.newReceiverMacro("reads", 1,
-                                (factory, target, period) -> ExpressionNames.dotted(target)
+                                (factory, target, period) -> ExpressionNames.dottedName(target)
                                         .filter("object"::equals)
                                         .map(_ -> factory.newGlobalCall(Vocabulary.READS, period.getFirst()))));
         Vocabulary.FACTS.forEach(builder::addVar);
@@ -88,7 +88,7 @@ final class CelEnvironment {
         return Optional.of(depth).filter(written -> written.getKind() == CelExpr.ExprKind.Kind.CONSTANT)
                 .map(CelExpr::constant)
                 .filter(constant -> constant.getKind() == CelConstant.Kind.INT64_VALUE).map(CelConstant::int64Value)
-                .filter(level -> level >= 1 && level <= Folder.DEEPEST)
+                .filter(level -> level >= 1 && level <= Folder.MAX_DEPTH)
                 .map(level -> factory.newIdentifier(Vocabulary.FOLDER + "(" + level + ")"));
     }
 

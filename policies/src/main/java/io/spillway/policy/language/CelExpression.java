@@ -69,7 +69,7 @@ final class CelExpression implements Condition {
         if (name.equals(Vocabulary.TAGS)) {
             return Optional.ofNullable(facts.tags());
         }
-        if (name.equals(Facts.PLACE)) {
+        if (name.equals(Facts.VERSION_POSITION)) {
             return Optional.of(facts.place().number());
         }
         Optional<FlagFact> flag = Vocabulary.flag(name);

@@ -14,7 +14,7 @@ import dev.cel.common.CelIssue;
 import dev.cel.common.CelValidationException;
 import dev.cel.common.CelValidationResult;
 import dev.cel.common.types.SimpleType;
-import io.spillway.policy.Pressure;
+import io.spillway.policy.CapacityTrigger;
 import io.spillway.policy.language.ConditionLanguage.Compiled.Fault;
 import io.spillway.policy.predicate.Predicate;
 
@@ -24,15 +24,15 @@ public final class ConditionLanguage {
             "found no matching overload for '([^']*)' applied to '([^']*)'.*", Pattern.DOTALL);
 
     /** The type of {@code object.tags} as cel-java writes it. */
-    private static final String TAGS = "map(string, string)";
+    private static final String TAGS_TYPE = "map(string, string)";
 
-    private static final String END = "'<EOF>'";
+    private static final String EOF_TOKEN = "'<EOF>'";
 
     private final CelEnvironment environment = new CelEnvironment();
 
     /** Returns all fact and function names that a condition may use. */
-    public static SortedSet<String> words() {
-        SortedSet<String> words = new TreeSet<>(Vocabulary.offered());
+    public static SortedSet<String> knownNames() {
+        SortedSet<String> words = new TreeSet<>(Vocabulary.suggestedNames());
         words.addAll(Vocabulary.FUNCTIONS);
         return words;
     }
@@ -90,15 +90,15 @@ public final class ConditionLanguage {
                         default -> remedy(overload.group(2));
                     });
         }
-        return new Fault(offset, "not a valid condition: " + shortened(issue.getMessage()),
-                issue.getMessage().contains(END)
+        return new Fault(offset, "not a valid condition: " + shortenMessage(issue.getMessage()),
+                issue.getMessage().contains(EOF_TOKEN)
                         ? "finish it; inside { } a comma ends a condition, so put it in quotes"
                         : "the policy guide shows how conditions are written");
     }
 
     private static String operation(String function, String types) {
         String operator = function.replace("_", "").replace("@", "");
-        String operands = types.replace(TAGS, "a map").replaceAll("[()]", "").replace("google.protobuf.", "")
+        String operands = types.replace(TAGS_TYPE, "a map").replaceAll("[()]", "").replace("google.protobuf.", "")
                 .toLowerCase(Locale.ROOT);
         return "\"" + operator + "\" cannot be applied to " + operands.replace(", ", " and ");
     }
@@ -110,18 +110,18 @@ public final class ConditionLanguage {
         if (types.contains("Timestamp")) {
             return "compare an instant with timestamp(\"2026-01-31T00:00:00Z\")";
         }
-        if (types.contains(TAGS)) {
+        if (types.contains(TAGS_TYPE)) {
             return "ask for one tag, as in tag(\"project\") == \"apollo\"";
         }
         return "use values of the same type on both sides; numbers are integers, text goes in quotes";
     }
 
     /** Shortens a parser message, which otherwise lists every token that was expected. */
-    static String shortened(String message) {
+    static String shortenMessage(String message) {
         if (message.contains("recursion limit")) {
             return "it is nested too deeply, or chains too many operations";
         }
-        if (message.contains(END)) {
+        if (message.contains(EOF_TOKEN)) {
             return "it ends too early";
         }
         int expecting = message.indexOf(" expecting ");
@@ -145,7 +145,7 @@ public final class ConditionLanguage {
         record Ready(Predicate predicate) implements Compiled {}
 
         /** A condition that also asks how full the pool is. */
-        record UnderPressure(Pressure.Mark pool, Predicate objects) implements Compiled {}
+        record CapacityCondition(CapacityTrigger.Watermark pool, Predicate objects) implements Compiled {}
 
         record Refused(List<Fault> faults) implements Compiled {
             public Refused {

@@ -24,7 +24,7 @@ record DerivedFacts(Translation translation, ZoneId zone) {
     private static final Set<String> FUNCTIONS = Set.of(Vocabulary.READS, Vocabulary.YEARS, Vocabulary.MONTHS,
             Vocabulary.END_OF_YEAR);
     /** This limit exceeds any real rule, and prevents overflow. */
-    private static final int MOST_YEARS = 1000;
+    private static final int MAX_YEARS = 1000;
 
     static boolean isFunction(CelExpr expression) {
         return FUNCTIONS.contains(function(expression));
@@ -91,7 +91,7 @@ record DerivedFacts(Translation translation, ZoneId zone) {
         if (!period.isPositive()) {
             translation.report(call, "the period of object.reads is not above zero", "write \"object.reads(days(7))\"");
         }
-        long next = Math.min(count, Facts.MOST_READS) + 1;
+        long next = Math.min(count, Facts.MAX_READS) + 1;
         return switch (relation) {
             case GREATER_OR_EQUAL -> atLeast(call, count, period);
             case GREATER -> atLeast(call, next, period);
@@ -106,9 +106,9 @@ record DerivedFacts(Translation translation, ZoneId zone) {
     }
 
     private Predicate atLeast(CelExpr call, long count, Duration period) {
-        if (count > Facts.MOST_READS) {
-            translation.report(call, "only the latest " + Facts.MOST_READS + " reads of an object are kept",
-                    "compare with at most \">= " + Facts.MOST_READS + "\", and shorten the period instead");
+        if (count > Facts.MAX_READS) {
+            translation.report(call, "only the latest " + Facts.MAX_READS + " reads of an object are kept",
+                    "compare with at most \">= " + Facts.MAX_READS + "\", and shorten the period instead");
             return Predicate.never();
         }
         return count <= 0 ? Predicate.always() : new Predicate.ReadsAtLeast((int) count, period);
@@ -134,7 +134,7 @@ record DerivedFacts(Translation translation, ZoneId zone) {
         if (function.equals(Vocabulary.YEARS) || function.equals(Vocabulary.MONTHS)) {
             int months = function.equals(Vocabulary.YEARS) ? 12 : 1;
             return constant(argument(expression), Long.class).map(count -> {
-                int most = MOST_YEARS * 12 / months;
+                int most = MAX_YEARS * 12 / months;
                 if (count < 0 || count > most) {
                     translation.report(expression, function + "(" + count + ") is out of range",
                             "write a number from 0 to " + most);
@@ -155,7 +155,7 @@ record DerivedFacts(Translation translation, ZoneId zone) {
     }
 
     private static String name(CelExpr expression) {
-        return ExpressionNames.dotted(expression).orElse("");
+        return ExpressionNames.dottedName(expression).orElse("");
     }
 
     private static String function(CelExpr expression) {

@@ -17,8 +17,8 @@ import io.spillway.policy.language.ConditionLanguage.Compiled.Fault;
  * {@code object.sise} an undeclared {@code object}, which helps nobody.
  */
 final class ExpressionNames {
-    private static final String FOLDERS = "write folder(DEPTH).idle, .age or .size with a depth from 1 to "
-            + Folder.DEEPEST
+    private static final String FOLDER_REMEDY = "write folder(DEPTH).idle, .age or .size with a depth from 1 to "
+            + Folder.MAX_DEPTH
             + ", as in folder(1).idle > days(90)";
 
     private final ExpressionPositions positions;
@@ -35,18 +35,18 @@ final class ExpressionNames {
     }
 
     /** The dotted name that the expression is, when it is nothing but one. */
-    static Optional<String> dotted(CelExpr expression) {
+    static Optional<String> dottedName(CelExpr expression) {
         if (expression.getKind() == Kind.IDENT) {
             return Optional.of(expression.ident().name());
         }
         if (expression.getKind() == Kind.SELECT && !expression.select().testOnly()) {
-            return dotted(expression.select().operand()).map(left -> left + "." + expression.select().field());
+            return dottedName(expression.select().operand()).map(left -> left + "." + expression.select().field());
         }
         return Optional.empty();
     }
 
     private void visit(CelExpr expression) {
-        Optional<String> name = dotted(expression);
+        Optional<String> name = dottedName(expression);
         if (name.isPresent()) {
             checkName(name.get(), expression);
             return;
@@ -63,23 +63,23 @@ final class ExpressionNames {
     }
 
     private void checkName(String name, CelExpr at) {
-        if (names(Vocabulary.FACTS.keySet(), name) || Vocabulary.CONSTANTS.containsKey(name)) {
+        if (isKnownName(Vocabulary.FACTS.keySet(), name) || Vocabulary.CONSTANTS.containsKey(name)) {
             return;
         }
-        if (names(Vocabulary.LATER_FACTS, name)) {
+        if (isKnownName(Vocabulary.RESERVED_FACTS, name)) {
             report(at, "fact \"" + name + "\" is not in this version of Spillway",
                     "leave this part out; the policy guide lists the facts of this version");
             return;
         }
         report(at, "unknown fact \"" + name + "\"",
-                meant(name).orElseGet(() -> Suggestion.among(name, Vocabulary.offered())));
+                suggestByMeaning(name).orElseGet(() -> Suggestion.remedyFor(name, Vocabulary.suggestedNames())));
     }
 
     /** How to write what an unknown name is about, where the nearest spelling would mislead. */
-    private static Optional<String> meant(String name) {
+    private static Optional<String> suggestByMeaning(String name) {
         String words = name.toLowerCase(Locale.ROOT);
         if (words.matches(".*(folder|prefix|directory|parent).*")) {
-            return Optional.of(FOLDERS);
+            return Optional.of(FOLDER_REMEDY);
         }
         if (words.matches(".*(lastread|lastaccess|atime|accessed).*")) {
             return Optional.of("write the time since the last read, as in object.idle > days(90)");
@@ -89,7 +89,7 @@ final class ExpressionNames {
     }
 
     /** Whether it is one of the names, or a field of one (which the type check then judges). */
-    private static boolean names(Set<String> known, String name) {
+    private static boolean isKnownName(Set<String> known, String name) {
         return known.stream().anyMatch(fact -> name.equals(fact) || name.startsWith(fact + "."));
     }
 
@@ -98,19 +98,19 @@ final class ExpressionNames {
         String function = call.call().function();
         if (function.equals(Vocabulary.TAG)) {
             // The macro has already rewritten every valid call as a lookup in object.tags.
-            report(positions.function(call), "\"tag\" takes the key of one tag", "write tag(\"project\")");
+            report(positions.functionOffset(call), "\"tag\" takes the key of one tag", "write tag(\"project\")");
             return false;
         }
         if (function.equals(Vocabulary.FOLDER)) {
             // The macro has already rewritten every valid call as an identifier.
-            report(positions.function(call), "\"folder\" takes one depth, written as a number", FOLDERS);
+            report(positions.functionOffset(call), "\"folder\" takes one depth, written as a number", FOLDER_REMEDY);
             return false;
         }
         if (!ExpressionPositions.isNamed(function) || Vocabulary.FUNCTIONS.contains(function)) {
             return true;
         }
-        report(positions.function(call), "unknown function \"" + function + "\"",
-                meant(function).orElseGet(() -> Suggestion.among(function, Vocabulary.FUNCTIONS)));
+        report(positions.functionOffset(call), "unknown function \"" + function + "\"",
+                suggestByMeaning(function).orElseGet(() -> Suggestion.remedyFor(function, Vocabulary.FUNCTIONS)));
         return false;
     }
 

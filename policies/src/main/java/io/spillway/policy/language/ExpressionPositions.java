@@ -10,16 +10,16 @@ import dev.cel.common.ast.CelExpr;
 record ExpressionPositions(Map<Long, Integer> offsets) {
 
     int start(CelExpr expression) {
-        return Stream.concat(own(expression).stream(), children(expression).map(this::start)).min(
+        return Stream.concat(ownOffset(expression).stream(), children(expression).map(this::start)).min(
                 Integer::compare).orElse(0);
     }
 
     /** Returns the offset of the called function's name; cel-java positions a call at its opening parenthesis. */
-    int function(CelExpr call) {
+    int functionOffset(CelExpr call) {
         return Math.max(0, offsets.getOrDefault(call.id(), 0) - call.call().function().length());
     }
 
-    private Optional<Integer> own(CelExpr expression) {
+    private Optional<Integer> ownOffset(CelExpr expression) {
         return Optional.ofNullable(offsets.get(expression.id())).map(
                 offset -> Math.max(0, offset - writtenBefore(expression)));
     }

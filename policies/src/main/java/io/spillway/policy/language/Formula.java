@@ -34,7 +34,7 @@ public final class Formula {
      * @param examples of each value that it may name: a {@code Long}, a {@code String}, a list or a map of strings
      * @throws IllegalArgumentException if the text is no such formula; the message says why
      */
-    public static Formula of(String text, Map<String, Object> examples) {
+    public static Formula compile(String text, Map<String, Object> examples) {
         CelCompilerBuilder compiler = CelCompilerFactory.standardCelCompilerBuilder().setOptions(OPTIONS)
                 .setResultType(SimpleType.INT);
         examples.forEach((name, example) -> compiler.addVar(name, type(example)));
@@ -51,7 +51,7 @@ public final class Formula {
 
     private static String reason(Exception e) {
         return e instanceof CelValidationException refused
-                ? ConditionLanguage.shortened(refused.getErrors().getFirst().getMessage())
+                ? ConditionLanguage.shortenMessage(refused.getErrors().getFirst().getMessage())
                 : String.valueOf(e.getMessage());
     }
 
@@ -66,7 +66,7 @@ public final class Formula {
     }
 
     /** @throws ArithmeticException if it has no result for these values, such as a division by zero */
-    public long of(Map<String, Object> values) {
+    public long evaluate(Map<String, Object> values) {
         try {
             return (Long) program.eval(values);
         } catch (CelEvaluationException e) {

@@ -19,12 +19,12 @@ final class RegularExpressions {
     /** The maximum number of program steps. Each step may run for every character of a key. */
     static final int MAX_SIZE = 1_000;
     /** Patterns are cached because compiling takes longer than matching. This size covers several policies. */
-    private static final int KEPT = 100;
+    private static final int CACHE_SIZE = 100;
     private static final java.util.regex.Pattern REPEAT = java.util.regex.Pattern.compile(
             "\\{([0-9]+)(,([0-9]*))?}");
     private static final java.util.regex.Pattern FLAGS = java.util.regex.Pattern.compile("\\(\\?[A-Za-z-]*\\)");
 
-    private static final Cache<String, Pattern> COMPILED = Caffeine.newBuilder().maximumSize(KEPT)
+    private static final Cache<String, Pattern> COMPILED = Caffeine.newBuilder().maximumSize(CACHE_SIZE)
             .executor(Runnable::run).build();
 
     private RegularExpressions() {}
@@ -59,7 +59,7 @@ final class RegularExpressions {
     /** Reads an expression as RE2 does, as far as repeats and what they repeat are concerned. It may count too many steps, never too few. */
     static final class Estimate {
         /** Counts saturate at this value, which exceeds every limit but cannot overflow when it is repeated. */
-        private static final long ENOUGH = 1L << 32;
+        private static final long SATURATED_STEPS = 1L << 32;
 
         private final String expression;
         private final Deque<Long> outer = new ArrayDeque<>();
@@ -123,8 +123,8 @@ final class RegularExpressions {
         }
 
         private void add(long steps) {
-            last = Math.min(steps, ENOUGH);
-            group = Math.min(group + last, ENOUGH);
+            last = Math.min(steps, SATURATED_STEPS);
+            group = Math.min(group + last, SATURATED_STEPS);
         }
 
         private void repeat(long times) {

@@ -11,7 +11,7 @@ public final class Suggestion {
     private Suggestion() {}
 
     /** The remedy for an unknown name: the nearest known one, or all of them when none is near. */
-    public static String among(String unknown, Collection<String> known) {
+    public static String remedyFor(String unknown, Collection<String> known) {
         return nearest(unknown, known).map(name -> "did you mean \"" + name + "\"?").orElseGet(
                 () -> known.isEmpty()
                         ? "there is none yet"
@@ -21,23 +21,23 @@ public final class Suggestion {
     /** The known name at most two edits away, or a third of its length for long ones. */
     public static Optional<String> nearest(String unknown, Collection<String> known) {
         String sought = unknown.toLowerCase(Locale.ROOT);
-        return known.stream().filter(name -> edits(sought, name.toLowerCase(Locale.ROOT)) <= allowance(name, unknown))
+        return known.stream().filter(name -> editDistance(sought, name.toLowerCase(Locale.ROOT)) <= maxEditDistance(name, unknown))
                 .min(
-                        Comparator.<String>comparingInt(name -> edits(sought, name.toLowerCase(Locale.ROOT)))
+                        Comparator.<String>comparingInt(name -> editDistance(sought, name.toLowerCase(Locale.ROOT)))
                                 .thenComparing(Comparator.naturalOrder()));
     }
 
     /**
      * Returns the maximum edit distance for a suggestion. A shared {@code object.} prefix does not count as similarity.
      */
-    private static int allowance(String name, String unknown) {
+    private static int maxEditDistance(String name, String unknown) {
         int qualifier = name.startsWith("object.") && unknown.startsWith("object.") ? "object.".length() : 0;
         int length = name.length() - qualifier;
         return Math.min(Math.max(2, length / 3), length - 1);
     }
 
     /** Levenshtein's distance, by one row. */
-    private static int edits(String a, String b) {
+    private static int editDistance(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {
             row[j] = j;

@@ -4,18 +4,18 @@ package io.spillway.policy.language;
 @FunctionalInterface
 public interface TargetPrices {
     /** Used when no prices are known. */
-    TargetPrices NONE = (target, _) -> new Answer.Unknown("no prices are known here for target \"" + target + "\"",
+    TargetPrices NONE = (target, _) -> new Payback.Unknown("no prices are known here for target \"" + target + "\"",
             "check the policy with the appliance that has the target");
 
-    Answer worthwhile(String target, long months);
+    Payback worthwhile(String target, long months);
 
     /** The object sizes for which a move pays back. */
-    sealed interface Answer {
+    sealed interface Payback {
         /** A move pays back for objects of at least {@code size} bytes. */
-        record From(long size) implements Answer {}
+        record FromSize(long size) implements Payback {}
 
-        record Never() implements Answer {}
+        record Never() implements Payback {}
 
-        record Unknown(String why, String remedy) implements Answer {}
+        record Unknown(String why, String remedy) implements Payback {}
     }
 }

@@ -15,7 +15,7 @@ import dev.cel.common.Operator;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.ast.CelExpr.ExprKind.Kind;
 import dev.cel.runtime.CelEvaluationException;
-import io.spillway.policy.Pressure;
+import io.spillway.policy.CapacityTrigger;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.fact.Facts.FlagFact;
@@ -70,7 +70,7 @@ final class Translation {
         translation.checkRegularExpressions(checked.getExpr());
         translation.checkMetadataNames(checked.getExpr());
         if (translation.faults.isEmpty()) {
-            Compiled compiled = translation.whole(checked.getExpr());
+            Compiled compiled = translation.translateRoot(checked.getExpr());
             if (translation.faults.isEmpty()) {
                 return compiled;
             }
@@ -82,10 +82,10 @@ final class Translation {
      * Separates a comparison of pool capacity from the predicate, because it has the same value for all objects of a
      * run.
      */
-    private Compiled whole(CelExpr root) {
-        List<Pressure.Mark> marks = new ArrayList<>();
+    private Compiled translateRoot(CelExpr root) {
+        List<CapacityTrigger.Watermark> marks = new ArrayList<>();
         Predicate objects = Predicate.and(conjuncts(root).filter(part -> {
-            Optional<Pressure.Mark> mark = mark(part);
+            Optional<CapacityTrigger.Watermark> mark = asWatermark(part);
             mark.ifPresent(marks::add);
             return mark.isEmpty();
         }).map(this::predicate).toList());
@@ -94,7 +94,7 @@ final class Translation {
                     "keep one comparison, and write the other mark as"
                             + " \"until\"");
         }
-        return marks.isEmpty() ? new Compiled.Ready(objects) : new Compiled.UnderPressure(marks.getFirst(), objects);
+        return marks.isEmpty() ? new Compiled.Ready(objects) : new Compiled.CapacityCondition(marks.getFirst(), objects);
     }
 
     private static Stream<CelExpr> conjuncts(CelExpr expression) {
@@ -104,19 +104,19 @@ final class Translation {
                         : Stream.of(expression);
     }
 
-    private Optional<Pressure.Mark> mark(CelExpr part) {
+    private Optional<CapacityTrigger.Watermark> asWatermark(CelExpr part) {
         Relation relation = part.getKind() == Kind.CALL ? RELATIONS.get(part.call().function()) : null;
         if (relation == null) {
             return Optional.empty();
         }
         CelExpr left = part.call().args().getFirst();
         CelExpr right = part.call().args().getLast();
-        return mark(left, relation, right).or(() -> mark(right, relation.mirrored(), left));
+        return asWatermark(left, relation, right).or(() -> asWatermark(right, relation.mirrored(), left));
     }
 
-    private Optional<Pressure.Mark> mark(CelExpr fact, Relation relation, CelExpr constant) {
+    private Optional<CapacityTrigger.Watermark> asWatermark(CelExpr fact, Relation relation, CelExpr constant) {
         return fact(fact).flatMap(Vocabulary::pool).filter(_ -> isConstant(constant)).flatMap(
-                pool -> fold(constant).map(value -> new Pressure.Mark(pool, relation, ((Number) value).doubleValue())));
+                pool -> fold(constant).map(value -> new CapacityTrigger.Watermark(pool, relation, ((Number) value).doubleValue())));
     }
 
     /**
@@ -153,7 +153,7 @@ final class Translation {
         }
         if (expression.getKind() != Kind.CALL) {
             return fact(expression).flatMap(Vocabulary::flag).<Predicate>map(Predicate.IsSet::new).orElseGet(
-                    () -> rest(expression));
+                    () -> translateResidual(expression));
         }
         String function = expression.call().function();
         List<CelExpr> arguments = expression.call().args();
@@ -169,7 +169,7 @@ final class Translation {
         if (function.equals(Operator.LOGICAL_NOT.getFunction())) {
             return Predicate.not(predicate(arguments.getFirst()));
         }
-        return leaf(expression, function).orElseGet(() -> rest(expression));
+        return leaf(expression, function).orElseGet(() -> translateResidual(expression));
     }
 
     private Predicate worthwhile(CelExpr call, CelExpr target, CelExpr months) {
@@ -183,9 +183,9 @@ final class Translation {
             return Predicate.never();
         }
         return switch (prices.worthwhile((String) name.get(), (Long) time.get())) {
-            case TargetPrices.Answer.From(long size) -> new Predicate.SizeIs(Relation.GREATER_OR_EQUAL, size);
-            case TargetPrices.Answer.Never _ -> Predicate.never();
-            case TargetPrices.Answer.Unknown(String why, String remedy) -> {
+            case TargetPrices.Payback.FromSize(long size) -> new Predicate.SizeIs(Relation.GREATER_OR_EQUAL, size);
+            case TargetPrices.Payback.Never _ -> Predicate.never();
+            case TargetPrices.Payback.Unknown(String why, String remedy) -> {
                 report(call, why, remedy);
                 yield Predicate.never();
             }
@@ -214,7 +214,7 @@ final class Translation {
             return derived.comparison(fact, relation, constant);
         }
         return (fact(fact).isPresent() || text(fact).isPresent()) && isConstant(constant)
-                ? fold(constant).map(value -> compared(fact, relation, value)).orElse(Optional.of(Predicate.never()))
+                ? fold(constant).map(value -> comparisonLeaf(fact, relation, value)).orElse(Optional.of(Predicate.never()))
                 : Optional.empty();
     }
 
@@ -231,7 +231,7 @@ final class Translation {
             return Optional.of(new Predicate.TextIn(text.get(), values.stream().map(String.class::cast).toList()));
         }
         List<Optional<Predicate>> equalities = values.stream().map(
-                value -> compared(fact, Relation.EQUAL, value)).toList();
+                value -> comparisonLeaf(fact, Relation.EQUAL, value)).toList();
         // An empty list of facts that may be missing is no constant: the membership is unknown then, not false.
         return equalities.isEmpty() || equalities.stream().anyMatch(Optional::isEmpty)
                 ? Optional.empty()
@@ -250,10 +250,10 @@ final class Translation {
     }
 
     /** The leaf for a fact and a constant of the types that the predicate knows; empty for others, such as strings by order. */
-    private Optional<Predicate> compared(CelExpr compared, Relation relation, Object value) {
+    private Optional<Predicate> comparisonLeaf(CelExpr compared, Relation relation, Object value) {
         String name = fact(compared).orElse("");
         return switch (value) {
-            case Long number when name.equals(Facts.PLACE) -> Optional.of(new Predicate.PlaceIs(relation, number));
+            case Long number when name.equals(Facts.VERSION_POSITION) -> Optional.of(new Predicate.VersionPositionIs(relation, number));
             case Boolean truth when relation == Relation.EQUAL || relation == Relation.NOT_EQUAL ->
                 Vocabulary.flag(name)
                         .map(Predicate.IsSet::new).map(is -> truth == (relation == Relation.EQUAL)
@@ -280,11 +280,11 @@ final class Translation {
     }
 
     /** Wraps a part that only cel-java can evaluate, or reports why it is not allowed. */
-    private Predicate rest(CelExpr expression) {
+    private Predicate translateResidual(CelExpr expression) {
         if (DerivedFacts.occurIn(expression)) {
             return derived.refuse(expression);
         }
-        if (holdsWorthwhile(expression)) {
+        if (containsWorthwhile(expression)) {
             report(expression, "\"worthwhile\" can only be joined to the rest by &&, || and !",
                     "write \"worthwhile(\\\"cold\\\", 12) && object.age > days(30)\"");
             return Predicate.never();
@@ -307,10 +307,10 @@ final class Translation {
                             + " > days(30)\", and combine such comparisons by &&, || and !");
             return Predicate.never();
         }
-        if (factsIn(expression).anyMatch(name -> name.equals(Facts.PLACE) || name.equals(FlagFact.CURRENT.written()))) {
-            report(expression, Facts.PLACE + " and " + FlagFact.CURRENT.written()
+        if (factsIn(expression).anyMatch(name -> name.equals(Facts.VERSION_POSITION) || name.equals(FlagFact.CURRENT.written()))) {
+            report(expression, Facts.VERSION_POSITION + " and " + FlagFact.CURRENT.written()
                     + " can only be compared with a constant",
-                    "write \"" + Facts.PLACE + " > 5\", and combine such comparisons by &&, || and !");
+                    "write \"" + Facts.VERSION_POSITION + " > 5\", and combine such comparisons by &&, || and !");
             return Predicate.never();
         }
         try {
@@ -321,9 +321,9 @@ final class Translation {
         }
     }
 
-    private static boolean holdsWorthwhile(CelExpr expression) {
+    private static boolean containsWorthwhile(CelExpr expression) {
         return isWorthwhile(expression) || ExpressionPositions.children(expression).anyMatch(
-                Translation::holdsWorthwhile);
+                Translation::containsWorthwhile);
     }
 
     /** The value of a part without facts; a part that fails is reported. */
@@ -354,7 +354,7 @@ final class Translation {
     }
 
     private static Optional<String> fact(CelExpr expression) {
-        return ExpressionNames.dotted(expression).filter(Vocabulary.FACTS::containsKey);
+        return ExpressionNames.dottedName(expression).filter(Vocabulary.FACTS::containsKey);
     }
 
     /** The string fact that an expression is nothing but; {@code object.tags.project} is one too. */
@@ -417,7 +417,7 @@ final class Translation {
 
     static boolean isConstant(CelExpr expression) {
         return !isWorthwhile(expression) && !DerivedFacts.isFunction(expression)
-                && ExpressionNames.dotted(expression).map(Vocabulary.CONSTANTS::containsKey)
+                && ExpressionNames.dottedName(expression).map(Vocabulary.CONSTANTS::containsKey)
                         .orElseGet(() -> ExpressionPositions.children(expression).allMatch(Translation::isConstant));
     }
 
@@ -426,7 +426,7 @@ final class Translation {
     }
 
     private static Stream<String> factsIn(CelExpr expression) {
-        Optional<String> here = ExpressionNames.dotted(expression);
+        Optional<String> here = ExpressionNames.dottedName(expression);
         return here.isPresent()
                 ? here.stream()
                 : ExpressionPositions.children(expression).flatMap(Translation::factsIn);

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
-import io.spillway.policy.Pressure;
+import io.spillway.policy.CapacityTrigger;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.fact.Facts.FlagFact;
@@ -37,7 +37,7 @@ final class Vocabulary {
     static final String END_OF_YEAR = "endOfYear";
 
     /** The depth of each {@code folder(N).size}. */
-    static final Map<String, Integer> FOLDER_SIZES = IntStream.rangeClosed(1, Folder.DEEPEST).boxed()
+    static final Map<String, Integer> FOLDER_SIZES = IntStream.rangeClosed(1, Folder.MAX_DEPTH).boxed()
             .collect(Collectors.toUnmodifiableMap(depth -> Folder.fact(depth, "size"), depth -> depth));
     static final Map<String, Origin> FOLDER_TIMES = FOLDER_SIZES.values().stream()
             .flatMap(
@@ -58,14 +58,14 @@ final class Vocabulary {
             Map.entry(ElapsedFact.NONCURRENT_AGE.written(), SimpleType.DURATION),
             Map.entry(FlagFact.CURRENT.written(), SimpleType.BOOL),
             Map.entry(FlagFact.DELETE_MARKER.written(), SimpleType.BOOL),
-            Map.entry(Facts.PLACE, SimpleType.INT),
+            Map.entry(Facts.VERSION_POSITION, SimpleType.INT),
             Map.entry(NamedFact.KEY.written(), SimpleType.STRING),
             Map.entry(NamedFact.NAME.written(), SimpleType.STRING),
             Map.entry(NamedFact.EXTENSION.written(), SimpleType.STRING),
             Map.entry(NamedFact.CONTAINER.written(), SimpleType.STRING),
             Map.entry(NamedFact.ACCOUNT.written(), SimpleType.STRING),
-            Map.entry(Pressure.Fact.USED.written(), SimpleType.DOUBLE),
-            Map.entry(Pressure.Fact.FREE.written(), SimpleType.INT));
+            Map.entry(CapacityTrigger.Fact.USED.written(), SimpleType.DOUBLE),
+            Map.entry(CapacityTrigger.Fact.FREE.written(), SimpleType.INT));
 
     static final Map<String, CelType> FACTS = facts();
 
@@ -91,7 +91,7 @@ final class Vocabulary {
             TAG,
             WORTHWHILE);
 
-    static final Set<String> LATER_FACTS = Set.of(
+    static final Set<String> RESERVED_FACTS = Set.of(
             "object.contentType",
             "object.storageClass");
 
@@ -105,7 +105,7 @@ final class Vocabulary {
     }
 
     /** The facts and constants to offer to an author; one depth of folders stands for all. */
-    static Set<String> offered() {
+    static Set<String> suggestedNames() {
         return Stream.concat(FACTS.keySet().stream(), CONSTANTS.keySet().stream())
                 .filter(name -> !name.startsWith(FOLDER) || name.startsWith(Folder.fact(1, "")))
                 .collect(Collectors.toSet());
@@ -119,8 +119,8 @@ final class Vocabulary {
         return Arrays.stream(FlagFact.values()).filter(fact -> fact.written().equals(name)).findFirst();
     }
 
-    static Optional<Pressure.Fact> pool(String name) {
-        return Arrays.stream(Pressure.Fact.values()).filter(fact -> fact.written().equals(name)).findFirst();
+    static Optional<CapacityTrigger.Fact> pool(String name) {
+        return Arrays.stream(CapacityTrigger.Fact.values()).filter(fact -> fact.written().equals(name)).findFirst();
     }
 
     static Optional<TextFact> text(String name) {

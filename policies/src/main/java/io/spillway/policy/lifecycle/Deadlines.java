@@ -40,12 +40,12 @@ public final class Deadlines {
 
     /** When a current object expires that stays as it is; empty if no rule says so. */
     public Optional<Deadline> expiration(String key, long size, Map<String, String> tags, Instant written) {
-        return expirations.first(key, size, tags, written);
+        return expirations.earliestDeadline(key, size, tags, written);
     }
 
     /** When an upload in parts is aborted if nobody completes it; empty if no rule says so. */
     public Optional<Deadline> abort(String key, Instant begun) {
-        return aborts.first(key, 0, Map.of(), begun);
+        return aborts.earliestDeadline(key, 0, Map.of(), begun);
     }
 
     private record TimedRule(int number, String id, Filter filter, When when) {
@@ -69,14 +69,14 @@ public final class Deadlines {
         }
 
         /** Returns the earliest deadline. On a tie, the first rule of the configuration wins. */
-        Optional<Deadline> first(String key, long size, Map<String, String> tags, Instant from) {
-            return near(key, tags).stream().filter(rule -> rule.filter.matches(key, size, tags))
+        Optional<Deadline> earliestDeadline(String key, long size, Map<String, String> tags, Instant from) {
+            return candidateRules(key, tags).stream().filter(rule -> rule.filter.matches(key, size, tags))
                     .sorted(Comparator.comparingInt(TimedRule::number)).map(rule -> rule.after(from))
                     .min(Comparator.comparing(Deadline::at));
         }
 
         /** Returns the rules whose prefix and indexed tag match the object. */
-        private List<TimedRule> near(String key, Map<String, String> tags) {
+        private List<TimedRule> candidateRules(String key, Map<String, String> tags) {
             List<TimedRule> found = new ArrayList<>();
             // The greatest prefix that sorts at or before the key either matches it, or bounds the length of the next
             // candidate.
@@ -86,7 +86,7 @@ public final class Deadlines {
                 if (last == null) {
                     break;
                 }
-                int common = common(key, last.getKey());
+                int common = commonPrefixLength(key, last.getKey());
                 boolean begins = common == last.getKey().length();
                 if (begins) {
                     found.addAll(last.getValue().getOrDefault(Optional.<Map.Entry<String, String>>empty(), List.of()));
@@ -98,7 +98,7 @@ public final class Deadlines {
             return found;
         }
 
-        private static int common(String one, String other) {
+        private static int commonPrefixLength(String one, String other) {
             int length = 0;
             while (length < one.length() && length < other.length() && one.charAt(length) == other.charAt(length)) {
                 length++;

@@ -23,7 +23,7 @@ record Element(String name, String text, List<Element> children) {
         children = List.copyOf(children);
     }
 
-    static Element root(String document) throws LifecycleException {
+    static Element parseRoot(String document) throws LifecycleException {
         XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
         // A DTD could refer to local files.
         factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
@@ -72,13 +72,13 @@ record Element(String name, String text, List<Element> children) {
     }
 
     /** Refuses children of other names, and a second one of a name that comes once. */
-    void requireOnly(Set<String> once, Set<String> often) throws LifecycleException {
+    void requireOnly(Set<String> once, Set<String> repeatable) throws LifecycleException {
         if (!text.isBlank()) {
             throw malformed("there is text where " + name + " has its elements");
         }
         List<String> seen = new ArrayList<>();
         for (Element child : children) {
-            if (!once.contains(child.name) && !often.contains(child.name)) {
+            if (!once.contains(child.name) && !repeatable.contains(child.name)) {
                 throw malformed("unknown element " + child.name + " in " + name);
             }
             if (once.contains(child.name) && seen.contains(child.name)) {
@@ -92,7 +92,7 @@ record Element(String name, String text, List<Element> children) {
         return children.stream().filter(child -> child.name.equals(wanted)).findFirst();
     }
 
-    List<Element> all(String wanted) {
+    List<Element> childrenNamed(String wanted) {
         return children.stream().filter(child -> child.name.equals(wanted)).toList();
     }
 

@@ -15,7 +15,7 @@ import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
  */
 record ExportedLifecycle(Lifecycle lifecycle, SmallObjects small, List<String> leftOut) {
 
-    private static final Set<String> OF_MINIO = Set.of("DelMarkerExpiration", "AllVersionsExpiration",
+    private static final Set<String> MINIO_ONLY_ACTIONS = Set.of("DelMarkerExpiration", "AllVersionsExpiration",
             "ExpiredObjectAllVersions");
     private static final String MARKERS = "ExpiredObjectDeleteMarker";
 
@@ -25,45 +25,45 @@ record ExportedLifecycle(Lifecycle lifecycle, SmallObjects small, List<String> l
             throw Element
                     .malformed(text.isBlank() ? "it is empty" : "it is not XML and not JSON, which begin with < and {");
         }
-        Element root = LifecycleJson.isJson(text) ? LifecycleJson.root(text) : Element.root(text);
-        if (root.all("Rule").isEmpty()) {
+        Element root = LifecycleJson.isJson(text) ? LifecycleJson.root(text) : Element.parseRoot(text);
+        if (root.childrenNamed("Rule").isEmpty()) {
             throw Element.malformed(
                     LifecycleJson.isJson(text) ? "it has no Rules" : "it has no Rule in a LifecycleConfiguration");
         }
         List<String> leftOut = new ArrayList<>();
         List<Element> rules = new ArrayList<>();
-        for (Element rule : root.all("Rule")) {
-            rules.addAll(inFormOfS3(rule, leftOut));
+        for (Element rule : root.childrenNamed("Rule")) {
+            rules.addAll(toS3Form(rule, leftOut));
         }
         int[] unnamed = {0};
         Lifecycle lifecycle = rules.isEmpty()
                 ? new Lifecycle(List.of())
-                : LifecycleReader.withAnyClass(new Element("LifecycleConfiguration", "", rules),
+                : LifecycleReader.readWithAnyClass(new Element("LifecycleConfiguration", "", rules),
                         () -> "unnamed " + ++unnamed[0]);
         return new ExportedLifecycle(lifecycle,
                 root.textOf("TransitionDefaultMinimumObjectSize").flatMap(SmallObjects::of).orElse(SmallObjects.STAY),
                 leftOut);
     }
 
-    private static List<Element> inFormOfS3(Element rule, List<String> leftOut) throws LifecycleException {
+    private static List<Element> toS3Form(Element rule, List<String> leftOut) throws LifecycleException {
         String id = rule.textOf("ID").orElse("");
-        List<Element> common = new ArrayList<>(rule.all("Status"));
+        List<Element> common = new ArrayList<>(rule.childrenNamed("Status"));
         common.add(filter(rule));
         List<Element> actions = new ArrayList<>();
         List<Element> rules = new ArrayList<>();
         int before = leftOut.size();
         for (Element part : rule.children()) {
             Stream.concat(Stream.of(part), part.children().stream())
-                    .filter(one -> OF_MINIO.contains(one.name()) && !one.text().equals("false"))
+                    .filter(one -> MINIO_ONLY_ACTIONS.contains(one.name()) && !one.text().equals("false"))
                     .forEach(one -> leftOut.add("rule \"" + id + "\" has MinIO's " + one.name()));
-            if (Set.of("ID", "Status", "Filter", "Prefix").contains(part.name()) || OF_MINIO.contains(part.name())) {
+            if (Set.of("ID", "Status", "Filter", "Prefix").contains(part.name()) || MINIO_ONLY_ACTIONS.contains(part.name())) {
                 continue;
             }
             List<Element> values = new ArrayList<>(part.children());
-            values.removeIf(value -> OF_MINIO.contains(value.name()));
-            if (part.name().equals("Expiration") && values.size() > 1 && values.removeAll(part.all(MARKERS))) {
+            values.removeIf(value -> MINIO_ONLY_ACTIONS.contains(value.name()));
+            if (part.name().equals("Expiration") && values.size() > 1 && values.removeAll(part.childrenNamed(MARKERS))) {
                 rules.add(rule(id.isEmpty() ? id : id + ", markers", common,
-                        List.of(new Element("Expiration", "", part.all(MARKERS)))));
+                        List.of(new Element("Expiration", "", part.childrenNamed(MARKERS)))));
             }
             if (part.name().endsWith("Transition") && values.size() == 1 && part.child("StorageClass").isPresent()) {
                 // mc leaves 0 days out.
@@ -88,13 +88,13 @@ record ExportedLifecycle(Lifecycle lifecycle, SmallObjects small, List<String> l
 
     /** Gathers all of a rule's conditions into one Filter, dropping empty prefixes and tags. */
     private static Element filter(Element rule) throws LifecycleException {
-        for (Element filter : rule.all("Filter")) {
-            if (!filter.text().isBlank() || filter.all("And").stream().anyMatch(and -> !and.text().isBlank())) {
+        for (Element filter : rule.childrenNamed("Filter")) {
+            if (!filter.text().isBlank() || filter.childrenNamed("And").stream().anyMatch(and -> !and.text().isBlank())) {
                 throw Element.malformed("there is text where Filter has its elements");
             }
         }
-        List<Element> parts = Stream.concat(rule.all("Prefix").stream(),
-                rule.all("Filter").stream().flatMap(filter -> filter.children().stream()))
+        List<Element> parts = Stream.concat(rule.childrenNamed("Prefix").stream(),
+                rule.childrenNamed("Filter").stream().flatMap(filter -> filter.children().stream()))
                 .flatMap(part -> part.name().equals("And") ? part.children().stream() : Stream.of(part))
                 .filter(part -> !(Set.of("Prefix", "Tag").contains(part.name()) && part.text().isEmpty()
                         && part.children().isEmpty()))

@@ -24,25 +24,25 @@ public record Lifecycle(List<LifecycleRule> rules) {
     /** The storage classes to which its rules move objects. */
     public List<String> storageClasses() {
         return rules.stream().flatMap(rule -> Stream.concat(rule.transitions().stream().map(Transition::storageClass),
-                rule.formerTransitions().stream().map(FormerTransition::storageClass))).distinct().toList();
+                rule.noncurrentTransitions().stream().map(NoncurrentTransition::storageClass))).distinct().toList();
     }
 
     /** Returns this configuration without transitions to these storage classes. */
-    public Lifecycle without(Collection<String> storageClasses) {
+    public Lifecycle withoutTransitionsTo(Collection<String> storageClasses) {
         return storageClasses.isEmpty()
                 ? this
                 : new Lifecycle(rules.stream().map(rule -> new LifecycleRule(rule.id(), rule.enabled(), rule.filter(),
                         rule.expiration(),
                         rule.transitions().stream().filter(move -> !storageClasses.contains(move.storageClass()))
                                 .toList(),
-                        rule.formerExpiration(),
-                        rule.formerTransitions().stream().filter(move -> !storageClasses.contains(move.storageClass()))
+                        rule.noncurrentExpiration(),
+                        rule.noncurrentTransitions().stream().filter(move -> !storageClasses.contains(move.storageClass()))
                                 .toList(),
                         rule.abortAfter())).toList());
     }
 
     /** Counts the date-based actions that have started by {@code now}. */
-    public long datesUntil(Instant now) {
+    public long countDatesReached(Instant now) {
         return rules.stream().flatMap(rule -> Stream.concat(rule.expiration().stream()
                 .filter(Expiration.Objects.class::isInstance)
                 .map(expiration -> ((Expiration.Objects) expiration).when()),
@@ -56,11 +56,11 @@ public record Lifecycle(List<LifecycleRule> rules) {
      * @param abortAfter the days after which an incomplete multipart upload is aborted
      */
     public record LifecycleRule(String id, boolean enabled, Filter filter, Optional<Expiration> expiration,
-            List<Transition> transitions, Optional<FormerExpiration> formerExpiration,
-            List<FormerTransition> formerTransitions, Optional<Integer> abortAfter) {
+            List<Transition> transitions, Optional<NoncurrentExpiration> noncurrentExpiration,
+            List<NoncurrentTransition> noncurrentTransitions, Optional<Integer> abortAfter) {
         public LifecycleRule {
             transitions = List.copyOf(transitions);
-            formerTransitions = List.copyOf(formerTransitions);
+            noncurrentTransitions = List.copyOf(noncurrentTransitions);
         }
     }
 
@@ -82,7 +82,7 @@ public record Lifecycle(List<LifecycleRule> rules) {
             FILTER, PREFIX
         }
 
-        public int parts() {
+        public int conditionCount() {
             return (int) Stream.of(prefix, larger, smaller).filter(Optional::isPresent).count() + tags.size();
         }
 
@@ -119,10 +119,10 @@ public record Lifecycle(List<LifecycleRule> rules) {
      * @param days the days since the version became noncurrent
      * @param newer the number of newer noncurrent versions to keep
      */
-    public record FormerExpiration(int days, int newer) {}
+    public record NoncurrentExpiration(int days, int newer) {}
 
-    /** A transition of noncurrent versions; {@code days} and {@code newer} are as in {@link FormerExpiration}. */
-    public record FormerTransition(int days, int newer, String storageClass) {}
+    /** A transition of noncurrent versions; {@code days} and {@code newer} are as in {@link NoncurrentExpiration}. */
+    public record NoncurrentTransition(int days, int newer, String storageClass) {}
 
     /** What S3 does with objects under 128 KiB where a rule moves objects and names no size. */
     public enum SmallObjects {
@@ -146,7 +146,7 @@ public record Lifecycle(List<LifecycleRule> rules) {
             return Stream.of(values()).filter(value -> value.header.equals(header)).findFirst();
         }
 
-        boolean mayGo(String storageClass) {
+        boolean allowsTransitionTo(String storageClass) {
             return this == STAY_OUT_OF_WARM_CLASSES
                     && (storageClass.equals("GLACIER") || storageClass.equals("DEEP_ARCHIVE"));
         }

@@ -15,7 +15,7 @@ import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.TagFact;
 import io.spillway.policy.lifecycle.Lifecycle.Expiration;
 import io.spillway.policy.lifecycle.Lifecycle.Filter;
-import io.spillway.policy.lifecycle.Lifecycle.FormerTransition;
+import io.spillway.policy.lifecycle.Lifecycle.NoncurrentTransition;
 import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.policy.lifecycle.Lifecycle.Transition;
@@ -27,8 +27,8 @@ import io.spillway.policy.lifecycle.Lifecycle.When;
  */
 public final class LifecycleConversion {
     /** S3 leaves smaller objects where they are, unless a rule names a size or the bucket says otherwise. */
-    private static final String SMALLEST = "object.size >= 128*KiB";
-    private static final int MOST_RULES = 200;
+    private static final String MIN_SIZE_CONDITION = "object.size >= 128*KiB";
+    private static final int MAX_POLICY_RULES = 200;
 
     /**
      * The generated policy text.
@@ -55,10 +55,10 @@ public final class LifecycleConversion {
      *
      * @param days the age at which it applies, used to put the latest step first
      */
-    private record Written(int days, String name, String when, String then) {}
+    private record GeneratedRule(int days, String name, String when, String then) {}
 
     private final UnaryOperator<String> targets;
-    private final List<Written> rules = new ArrayList<>();
+    private final List<GeneratedRule> rules = new ArrayList<>();
     private final Set<String> leftOut = new LinkedHashSet<>();
 
     private final SmallObjects small;
@@ -91,7 +91,7 @@ public final class LifecycleConversion {
         LifecycleConversion written = new LifecycleConversion(targets, read.small());
         written.leftOut.addAll(read.leftOut());
         read.lifecycle().rules().forEach(written::add);
-        return written.text(name, buckets);
+        return written.renderPolicy(name, buckets);
     }
 
     private void add(LifecycleRule rule) {
@@ -102,7 +102,7 @@ public final class LifecycleConversion {
         if (rule.abortAfter().isPresent()) {
             leftOut.add("uploads end by store.idle-uploads, not after the days of the rule");
         }
-        List<String> objects = objects(rule.filter());
+        List<String> objects = filterConditions(rule.filter());
         rule.expiration().ifPresent(expiration -> {
             switch (expiration) {
                 case Expiration.Objects(When when) -> add(rule, when, objects, "expire: {}");
@@ -113,24 +113,24 @@ public final class LifecycleConversion {
                 }
             }
         });
-        rule.formerExpiration().ifPresent(expiration -> add(expiration.days(), rule.id() + ", old versions", objects,
-                former(expiration.days(), expiration.newer()), "expire: {}"));
+        rule.noncurrentExpiration().ifPresent(expiration -> add(expiration.days(), rule.id() + ", old versions", objects,
+                noncurrentCondition(expiration.days(), expiration.newer()), "expire: {}"));
         for (Transition transition : rule.transitions()) {
-            add(rule, transition.when(), moved(rule, transition.storageClass()), tier(transition.storageClass()));
+            add(rule, transition.when(), transitionConditions(rule, transition.storageClass()), tier(transition.storageClass()));
         }
-        for (FormerTransition transition : rule.formerTransitions()) {
-            add(transition.days(), rule.id() + ", old versions", moved(rule, transition.storageClass()),
-                    former(transition.days(), transition.newer()),
+        for (NoncurrentTransition transition : rule.noncurrentTransitions()) {
+            add(transition.days(), rule.id() + ", old versions", transitionConditions(rule, transition.storageClass()),
+                    noncurrentCondition(transition.days(), transition.newer()),
                     tier(transition.storageClass()));
         }
     }
 
     /** MinIO moves objects of any size to its tiers. */
-    private List<String> moved(LifecycleRule rule, String storageClass) {
-        List<String> moved = objects(rule.filter());
+    private List<String> transitionConditions(LifecycleRule rule, String storageClass) {
+        List<String> moved = filterConditions(rule.filter());
         if (!rule.filter().hasSize() && Lifecycle.STORAGE_CLASSES.contains(storageClass)
-                && !small.mayGo(storageClass)) {
-            moved.add(SMALLEST);
+                && !small.allowsTransitionTo(storageClass)) {
+            moved.add(MIN_SIZE_CONDITION);
         }
         return moved;
     }
@@ -150,16 +150,16 @@ public final class LifecycleConversion {
     private void add(int days, String name, List<String> objects, String time, String then) {
         List<String> when = new ArrayList<>(objects);
         when.add(time);
-        rules.add(new Written(days, name, String.join(" && ", when), then));
+        rules.add(new GeneratedRule(days, name, String.join(" && ", when), then));
     }
 
     /** The current version has position 1, so the newest noncurrent one has position 2. */
-    private static String former(int days, int newer) {
+    private static String noncurrentCondition(int days, int newer) {
         return "object.noncurrentAge >= days(" + days + ")"
                 + (newer == 0 ? "" : " && object.versions >= " + (newer + 2));
     }
 
-    private static List<String> objects(Filter filter) {
+    private static List<String> filterConditions(Filter filter) {
         List<String> conditions = new ArrayList<>();
         filter.prefix().filter(prefix -> !prefix.isEmpty())
                 .ifPresent(prefix -> conditions.add("object.key.startsWith(" + Facts.quoted(prefix) + ")"));
@@ -170,30 +170,30 @@ public final class LifecycleConversion {
         return conditions;
     }
 
-    private Converted text(String name, List<String> buckets) throws NoLifecycleException {
+    private Converted renderPolicy(String name, List<String> buckets) throws NoLifecycleException {
         if (rules.isEmpty()) {
             throw new NoLifecycleException("the configuration does nothing that a policy could do"
                     + (leftOut.isEmpty() ? "" : ": " + String.join("; ", leftOut)));
         }
-        if (rules.size() > MOST_RULES) {
+        if (rules.size() > MAX_POLICY_RULES) {
             throw new NoLifecycleException("the configuration has too many rules for one policy: it would need "
-                    + rules.size() + " and may have " + MOST_RULES + "; split it");
+                    + rules.size() + " and may have " + MAX_POLICY_RULES + "; split it");
         }
         // The first rule that matches decides, so the latest step stands first.
-        rules.sort(Comparator.comparingInt(Written::days).reversed());
+        rules.sort(Comparator.comparingInt(GeneratedRule::days).reversed());
         StringBuilder text = new StringBuilder("apiVersion: spillway/v1\npolicy: " + name + "\napplies: { containers: ["
                 + buckets.stream().map(bucket -> "\"" + bucket + "\"").collect(Collectors.joining(", "))
                 + "] }\nrules:\n");
         Set<String> names = new HashSet<>();
-        for (Written rule : rules) {
-            text.append("  - name: ").append(quoted(unique(names, rule))).append("\n    when: ")
+        for (GeneratedRule rule : rules) {
+            text.append("  - name: ").append(quoted(uniqueName(names, rule))).append("\n    when: ")
                     .append(quoted(rule.when())).append("\n    then: { ").append(rule.then()).append(" }\n");
         }
         leftOut.forEach(what -> text.append("# Left out: ").append(what.replaceAll("\\s+", " ")).append(".\n"));
         return new Converted(text.toString(), List.copyOf(leftOut));
     }
 
-    private static String unique(Set<String> names, Written rule) {
+    private static String uniqueName(Set<String> names, GeneratedRule rule) {
         boolean several = !names.add(rule.name());
         Optional<String> second = several
                 ? Optional.of(rule.name() + " (" + rule.then().replace(": {}", "") + ")")

@@ -35,7 +35,7 @@ public final class LifecycleJson {
     /** Converts the JSON to the request that the AWS CLI would send. The rules are not checked. */
     public static Request toRequest(String json) throws LifecycleException {
         Element root = root(json);
-        return new Request(toXml(new Element("LifecycleConfiguration", "", root.all("Rule"))),
+        return new Request(toXml(new Element("LifecycleConfiguration", "", root.childrenNamed("Rule"))),
                 root.textOf("TransitionDefaultMinimumObjectSize"));
     }
 

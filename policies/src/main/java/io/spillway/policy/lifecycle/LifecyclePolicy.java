@@ -25,7 +25,7 @@ import io.spillway.policy.fact.Facts.FlagFact;
 import io.spillway.policy.fact.Facts.TagFact;
 import io.spillway.policy.lifecycle.Lifecycle.Expiration;
 import io.spillway.policy.lifecycle.Lifecycle.Filter;
-import io.spillway.policy.lifecycle.Lifecycle.FormerTransition;
+import io.spillway.policy.lifecycle.Lifecycle.NoncurrentTransition;
 import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.policy.lifecycle.Lifecycle.Transition;
@@ -43,7 +43,7 @@ import io.spillway.policy.scope.Scope;
  * transitions, so that objects do not move back and forth.
  */
 public final class LifecyclePolicy {
-    private static final Predicate SMALLEST = new Predicate.SizeIs(Relation.GREATER_OR_EQUAL, 128 << 10);
+    private static final Predicate MIN_SIZE_CONDITION = new Predicate.SizeIs(Relation.GREATER_OR_EQUAL, 128 << 10);
 
     private final UnaryOperator<String> targets;
     private final SmallObjects small;
@@ -76,42 +76,42 @@ public final class LifecyclePolicy {
      * What the configuration does from now on, until one of its dates comes.
      *
      * @param bucket the only one that the policy governs
-     * @param beside the bucket's own policy
+     * @param bucketPolicy the bucket's own policy
      * @param targets the name of the target of each storage class
      * @return empty if it does nothing yet
      */
     public static Optional<Policy> of(Lifecycle lifecycle, SmallObjects small, String name, Scope bucket,
-            Optional<Policy> beside, UnaryOperator<String> targets, Instant now) {
-        LifecyclePolicy made = new LifecyclePolicy(targets, small, now,
+            Optional<Policy> bucketPolicy, UnaryOperator<String> targets, Instant now) {
+        LifecyclePolicy builder = new LifecyclePolicy(targets, small, now,
                 !Lifecycle.STORAGE_CLASSES.containsAll(lifecycle.storageClasses()));
-        List<Rule> first = beside.stream().flatMap(policy -> policy.rules().stream()
-                .map(rule -> made.besides(policy, rule)).flatMap(Optional::stream)).toList();
-        lifecycle.rules().stream().filter(LifecycleRule::enabled).forEach(made::add);
-        if (made.expirations.isEmpty() && made.moves.isEmpty()) {
+        List<Rule> first = bucketPolicy.stream().flatMap(policy -> policy.rules().stream()
+                .map(rule -> builder.toBlockingRule(policy, rule)).flatMap(Optional::stream)).toList();
+        lifecycle.rules().stream().filter(LifecycleRule::enabled).forEach(builder::add);
+        if (builder.expirations.isEmpty() && builder.moves.isEmpty()) {
             return Optional.empty();
         }
-        List<Rule> rules = Stream.of(first, made.expirations, made.moves.values().stream().flatMap(List::stream)
+        List<Rule> rules = Stream.of(first, builder.expirations, builder.moves.values().stream().flatMap(List::stream)
                 .toList()).flatMap(List::stream).toList();
         return Optional.of(
                 new Policy(name, bucket, Optional.empty(), /* strict= */ false, new Schedule.Every(Duration.ofDays(1)),
-                        beside.map(Policy::window).orElse(Window.ALWAYS), Budget.NONE, Duration.ZERO,
-                        beside.map(Policy::brake).orElse(Policy.BRAKE), rules));
+                        bucketPolicy.map(Policy::window).orElse(Window.ALWAYS), Budget.NONE, Duration.ZERO,
+                        bucketPolicy.map(Policy::brake).orElse(Policy.DEFAULT_BRAKE_PERCENT), rules));
     }
 
     /** Converts a rule of the bucket's own policy into one that blocks conflicting lifecycle actions. */
-    private Optional<Rule> besides(Policy policy, Rule rule) {
+    private Optional<Rule> toBlockingRule(Policy policy, Rule rule) {
         Optional<Action> then = switch (rule.then()) {
             case Action.Hold hold -> Optional.of(hold);
             case Action.Tier _,Action.Store _,Action.Recall _,Action.Leave _ -> Optional.of(new Action.Leave());
             case Action.Retain retain -> Optional.of(retain);
             case Action.Expire _ -> Optional.empty();
         };
-        return then.map(action -> new Rule(unique("policy " + policy.name() + ", " + rule.name()), rule.when(),
+        return then.map(action -> new Rule(uniqueName("policy " + policy.name() + ", " + rule.name()), rule.when(),
                 action));
     }
 
     private void add(LifecycleRule rule) {
-        Predicate objects = objects(rule.filter());
+        Predicate objects = filterCondition(rule.filter());
         rule.expiration().ifPresent(expiration -> {
             Predicate when = switch (expiration) {
                 // A delete marker without versions behind it has come of age like any other object.
@@ -119,27 +119,27 @@ public final class LifecyclePolicy {
                 case Expiration.LoneMarkers(boolean deleted) ->
                     deleted ? new Predicate.IsSet(FlagFact.DELETE_MARKER) : Predicate.never();
             };
-            expire(rule, "expire", Predicate.and(List.of(objects, when)));
+            addExpiration(rule, "expire", Predicate.and(List.of(objects, when)));
         });
-        rule.formerExpiration().ifPresent(expiration -> expire(rule, "expire old versions",
-                Predicate.and(List.of(objects, former(expiration.days(), expiration.newer())))));
+        rule.noncurrentExpiration().ifPresent(expiration -> addExpiration(rule, "expire old versions",
+                Predicate.and(List.of(objects, noncurrentCondition(expiration.days(), expiration.newer())))));
         for (Transition transition : rule.transitions()) {
             int days = switch (transition.when()) {
                 case When.Days(int after) -> after;
                 case When.Date(Instant date) ->
                     Math.clamp(ChronoUnit.DAYS.between(Instant.EPOCH, date), 0, Integer.MAX_VALUE);
             };
-            move(rule, "", transition.storageClass(), days, Predicate.and(List.of(objects, when(transition.when()))));
+            addTransition(rule, "", transition.storageClass(), days, Predicate.and(List.of(objects, when(transition.when()))));
         }
-        for (FormerTransition transition : rule.formerTransitions()) {
-            move(rule, "old versions ", transition.storageClass(), transition.days(),
-                    Predicate.and(List.of(objects, former(transition.days(), transition.newer()))));
+        for (NoncurrentTransition transition : rule.noncurrentTransitions()) {
+            addTransition(rule, "old versions ", transition.storageClass(), transition.days(),
+                    Predicate.and(List.of(objects, noncurrentCondition(transition.days(), transition.newer()))));
         }
     }
 
-    private void expire(LifecycleRule rule, String what, Predicate when) {
+    private void addExpiration(LifecycleRule rule, String what, Predicate when) {
         if (!when.equals(Predicate.never())) {
-            expirations.add(new Rule(unique(rule.id() + ": " + what), when, new Action.Expire()));
+            expirations.add(new Rule(uniqueName(rule.id() + ": " + what), when, new Action.Expire()));
         }
     }
 
@@ -147,14 +147,14 @@ public final class LifecyclePolicy {
      * Adds a transition. If several classes are due, S3 chooses the cheapest, which is listed last; otherwise the
      * latest step wins.
      */
-    private void move(LifecycleRule rule, String what, String storageClass, int days, Predicate due) {
-        Predicate when = rule.filter().hasSize() || small.mayGo(storageClass)
+    private void addTransition(LifecycleRule rule, String what, String storageClass, int days, Predicate due) {
+        Predicate when = rule.filter().hasSize() || small.allowsTransitionTo(storageClass)
                 ? due
-                : Predicate.and(List.of(due, SMALLEST));
+                : Predicate.and(List.of(due, MIN_SIZE_CONDITION));
         if (!when.equals(Predicate.never())) {
             moves.computeIfAbsent(byTime ? days : Lifecycle.STORAGE_CLASSES.indexOf(storageClass),
                     _ -> new ArrayList<>())
-                    .add(new Rule(unique(rule.id() + ": " + what + "to " + storageClass), when,
+                    .add(new Rule(uniqueName(rule.id() + ": " + what + "to " + storageClass), when,
                             new Action.Tier(targets.apply(storageClass), Duration.ZERO)));
         }
     }
@@ -163,7 +163,7 @@ public final class LifecyclePolicy {
      * Returns a unique rule name without control characters. Clients choose the IDs, and a line break would start
      * another row in tables and logs.
      */
-    private String unique(String wanted) {
+    private String uniqueName(String wanted) {
         String name = wanted.replaceAll("[\\p{Cntrl}\\u0085\\u2028\\u2029]", "?");
         String unique = name;
         for (int copy = 2; !names.add(unique); copy++) {
@@ -180,18 +180,18 @@ public final class LifecyclePolicy {
     }
 
     /** The current version has position 1, so the newest noncurrent one has position 2. */
-    private static Predicate former(int days, int newer) {
+    private static Predicate noncurrentCondition(int days, int newer) {
         return Predicate.and(List.of(elapsed(ElapsedFact.NONCURRENT_AGE, days),
                 newer == 0
                         ? Predicate.always()
-                        : new Predicate.PlaceIs(Relation.GREATER_OR_EQUAL, newer + 2L)));
+                        : new Predicate.VersionPositionIs(Relation.GREATER_OR_EQUAL, newer + 2L)));
     }
 
     private static Predicate elapsed(ElapsedFact fact, int days) {
         return new Predicate.ElapsedIs(fact, Relation.GREATER_OR_EQUAL, Duration.ofDays(days));
     }
 
-    private static Predicate objects(Filter filter) {
+    private static Predicate filterCondition(Filter filter) {
         List<Predicate> parts = new ArrayList<>();
         filter.prefix().filter(prefix -> !prefix.isEmpty()).map(Predicate.KeyStartsWith::new).ifPresent(parts::add);
         filter.larger().map(size -> new Predicate.SizeIs(Relation.GREATER, size)).ifPresent(parts::add);

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import io.spillway.policy.lifecycle.Lifecycle.Expiration;
 import io.spillway.policy.lifecycle.Lifecycle.Filter;
 import io.spillway.policy.lifecycle.Lifecycle.Filter.Form;
-import io.spillway.policy.lifecycle.Lifecycle.FormerExpiration;
-import io.spillway.policy.lifecycle.Lifecycle.FormerTransition;
+import io.spillway.policy.lifecycle.Lifecycle.NoncurrentExpiration;
+import io.spillway.policy.lifecycle.Lifecycle.NoncurrentTransition;
 import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
 import io.spillway.policy.lifecycle.Lifecycle.Transition;
 import io.spillway.policy.lifecycle.Lifecycle.When;
@@ -35,13 +35,13 @@ import io.spillway.policy.lifecycle.LifecycleException.Kind;
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/API/API_PutBucketLifecycleConfiguration.html">PutBucketLifecycleConfiguration</a>
  */
 public final class LifecycleReader {
-    private static final int MOST_RULES = 1000;
-    private static final int LONGEST_ID = 255;
-    private static final int LONGEST_PREFIX = 1024;
-    private static final int LONGEST_TAG_KEY = 128;
-    private static final int LONGEST_TAG_VALUE = 256;
+    private static final int MAX_RULES = 1000;
+    private static final int MAX_ID_LENGTH = 255;
+    private static final int MAX_PREFIX_BYTES = 1024;
+    private static final int MAX_TAG_KEY_LENGTH = 128;
+    private static final int MAX_TAG_VALUE_LENGTH = 256;
     /** The upper bound that S3 states in its error responses. */
-    private static final long LARGEST = 1_099_511_627_776_000L;
+    private static final long MAX_SIZE_FILTER = 1_099_511_627_776_000L;
     private static final Set<String> PARTS = Set.of("ObjectSizeGreaterThan", "ObjectSizeLessThan", "Prefix");
     private static final String NEWER = "NewerNoncurrentVersions";
     private static final String NONCURRENT_DAYS = "NoncurrentDays";
@@ -57,16 +57,16 @@ public final class LifecycleReader {
 
     /** @param names gives an id to each rule without one */
     public static Lifecycle read(String document, Supplier<String> names) throws LifecycleException {
-        return new LifecycleReader(names, false).read(Element.root(document));
+        return new LifecycleReader(names, false).read(Element.parseRoot(document));
     }
 
     /** Reads like {@link #read(String, Supplier)}, but lets a transition name a class that S3 does not have. */
-    public static Lifecycle withAnyClass(String document, Supplier<String> names) throws LifecycleException {
-        return withAnyClass(Element.root(document), names);
+    public static Lifecycle readWithAnyClass(String document, Supplier<String> names) throws LifecycleException {
+        return readWithAnyClass(Element.parseRoot(document), names);
     }
 
     /** Reads the rules of another system, which may name its own tiers in place of S3's storage classes. */
-    static Lifecycle withAnyClass(Element root, Supplier<String> names) throws LifecycleException {
+    static Lifecycle readWithAnyClass(Element root, Supplier<String> names) throws LifecycleException {
         return new LifecycleReader(names, true).read(root);
     }
 
@@ -77,11 +77,11 @@ public final class LifecycleReader {
         }
         root.requireOnly(Set.of(), Set.of("Rule"));
         if (root.children().isEmpty()) {
-            throw request(
+            throw invalidRequest(
                     "At least one lifecycle rule must be specified. To remove all rules, delete the configuration");
         }
-        if (root.children().size() > MOST_RULES) {
-            throw request("The number of lifecycle rules must not exceed the allowed limit of " + MOST_RULES
+        if (root.children().size() > MAX_RULES) {
+            throw invalidRequest("The number of lifecycle rules must not exceed the allowed limit of " + MAX_RULES
                     + " rules. There are " + root.children().size());
         }
 
@@ -90,7 +90,7 @@ public final class LifecycleReader {
         for (Element element : root.children()) {
             LifecycleRule rule = rule(element);
             if (!ids.add(rule.id())) {
-                throw argument("Rule ID must be unique. Found same ID for more than one rule: \"" + rule.id() + "\"");
+                throw invalidArgument("Rule ID must be unique. Found same ID for more than one rule: \"" + rule.id() + "\"");
             }
             rules.add(rule);
         }
@@ -100,7 +100,7 @@ public final class LifecycleReader {
 
     private static void requireOneForm(List<LifecycleRule> rules) throws LifecycleException {
         if (rules.stream().map(rule -> rule.filter().form()).distinct().count() > 1) {
-            throw request(rules.getFirst().filter().form() == Form.PREFIX
+            throw invalidRequest(rules.getFirst().filter().form() == Form.PREFIX
                     ? "Filter element can only be used in Lifecycle V2. Write the prefix of each rule into a Filter"
                     : "Base level prefix cannot be used in Lifecycle V2, prefixes are only supported in the Filter.");
         }
@@ -110,8 +110,8 @@ public final class LifecycleReader {
         rule.requireOnly(Set.of("ID", "Status", "Filter", "Prefix", "Expiration", "NoncurrentVersionExpiration",
                 "AbortIncompleteMultipartUpload"), Set.of("Transition", "NoncurrentVersionTransition"));
         String id = rule.textOf("ID").filter(text -> !text.isEmpty()).orElseGet(names);
-        if (id.length() > LONGEST_ID) {
-            throw argument("ID length should not exceed allowed limit of " + LONGEST_ID + ". That of \""
+        if (id.length() > MAX_ID_LENGTH) {
+            throw invalidArgument("ID length should not exceed allowed limit of " + MAX_ID_LENGTH + ". That of \""
                     + id.substring(0, 32) + "...\" is " + id.length());
         }
         String status = rule.textOf("Status").orElse("");
@@ -120,12 +120,12 @@ public final class LifecycleReader {
         }
         Filter filter = filter(rule, id);
         LifecycleRule read = new LifecycleRule(id, status.equals("Enabled"), filter, expiration(rule, id),
-                transitions(rule, id), formerExpiration(rule, id), formerTransitions(rule, id), abort(rule, id));
-        if (read.expiration().isEmpty() && read.transitions().isEmpty() && read.formerExpiration().isEmpty()
-                && read.formerTransitions().isEmpty() && read.abortAfter().isEmpty()) {
-            throw request("At least one action needs to be specified in a rule. Rule \"" + id + "\" has none");
+                transitions(rule, id), readNoncurrentExpiration(rule, id), readNoncurrentTransitions(rule, id), readAbortDays(rule, id));
+        if (read.expiration().isEmpty() && read.transitions().isEmpty() && read.noncurrentExpiration().isEmpty()
+                && read.noncurrentTransitions().isEmpty() && read.abortAfter().isEmpty()) {
+            throw invalidRequest("At least one action needs to be specified in a rule. Rule \"" + id + "\" has none");
         }
-        requireFit(read);
+        requireCompatibleFilter(read);
         requireOrder(read);
         return read;
     }
@@ -137,7 +137,7 @@ public final class LifecycleReader {
             throw Element.malformed("rule \"" + id + "\" needs a Filter, and no Prefix beside it");
         }
         if (filter.isEmpty()) {
-            return parts(Form.PREFIX, rule, id);
+            return readFilterParts(Form.PREFIX, rule, id);
         }
         Element element = filter.get();
         element.requireOnly(Stream.concat(PARTS.stream(), Stream.of("And", "Tag"))
@@ -146,48 +146,48 @@ public final class LifecycleReader {
             throw Element.malformed("the Filter of rule \"" + id + "\" has more than one part; write them into an And");
         }
         if (element.child("And").isEmpty()) {
-            return parts(Form.FILTER, element, id);
+            return readFilterParts(Form.FILTER, element, id);
         }
         Element and = element.child("And").get();
         and.requireOnly(PARTS, Set.of("Tag"));
         if (and.children().size() < 2) {
             throw Element.malformed("the And of rule \"" + id + "\" needs two parts or more");
         }
-        return parts(Form.FILTER, and, id);
+        return readFilterParts(Form.FILTER, and, id);
     }
 
-    private static Filter parts(Form form, Element parent, String id) throws LifecycleException {
+    private static Filter readFilterParts(Form form, Element parent, String id) throws LifecycleException {
         Optional<String> prefix = parent.textOf("Prefix");
-        if (prefix.orElse("").getBytes(StandardCharsets.UTF_8).length > LONGEST_PREFIX) {
-            throw request("The maximum size of a prefix is " + LONGEST_PREFIX + ". That of rule \"" + id
+        if (prefix.orElse("").getBytes(StandardCharsets.UTF_8).length > MAX_PREFIX_BYTES) {
+            throw invalidRequest("The maximum size of a prefix is " + MAX_PREFIX_BYTES + ". That of rule \"" + id
                     + "\" is longer");
         }
         Map<String, String> tags = new LinkedHashMap<>();
-        for (Element tag : parent.all("Tag")) {
+        for (Element tag : parent.childrenNamed("Tag")) {
             tag.requireOnly(Set.of("Key", "Value"), Set.of());
             String key = tag.textOf("Key").orElse("");
             String value = tag.textOf("Value").orElse("");
-            if (key.isEmpty() || key.length() > LONGEST_TAG_KEY || value.length() > LONGEST_TAG_VALUE) {
-                throw request("The tag \"" + key + "\" of rule \"" + id + "\" is invalid: a key has 1 to "
-                        + LONGEST_TAG_KEY + " characters, a value up to " + LONGEST_TAG_VALUE);
+            if (key.isEmpty() || key.length() > MAX_TAG_KEY_LENGTH || value.length() > MAX_TAG_VALUE_LENGTH) {
+                throw invalidRequest("The tag \"" + key + "\" of rule \"" + id + "\" is invalid: a key has 1 to "
+                        + MAX_TAG_KEY_LENGTH + " characters, a value up to " + MAX_TAG_VALUE_LENGTH);
             }
             if (tags.put(key, value) != null) {
-                throw request("Duplicate Tag Keys are not allowed. Rule \"" + id + "\" has \"" + key + "\" twice");
+                throw invalidRequest("Duplicate Tag Keys are not allowed. Rule \"" + id + "\" has \"" + key + "\" twice");
             }
         }
         Optional<Long> larger = size(parent, "ObjectSizeGreaterThan", 0, id);
         Optional<Long> smaller = size(parent, "ObjectSizeLessThan", 1, id);
         if (larger.isPresent() && smaller.isPresent() && larger.get() >= smaller.get()) {
-            throw request("'ObjectSizeLessThan' has to be a value greater than 'ObjectSizeGreaterThan'. Rule \"" + id
+            throw invalidRequest("'ObjectSizeLessThan' has to be a value greater than 'ObjectSizeGreaterThan'. Rule \"" + id
                     + "\" concerns no object");
         }
         return new Filter(form, prefix, tags, larger, smaller);
     }
 
-    private static Optional<Long> size(Element parent, String name, int least, String id) throws LifecycleException {
+    private static Optional<Long> size(Element parent, String name, int min, String id) throws LifecycleException {
         Optional<Long> size = number(parent, name);
-        if (size.isPresent() && (size.get() < least || size.get() > LARGEST)) {
-            throw request("'" + name + "' should be between " + least + " and " + LARGEST + ". In rule \"" + id
+        if (size.isPresent() && (size.get() < min || size.get() > MAX_SIZE_FILTER)) {
+            throw invalidRequest("'" + name + "' should be between " + min + " and " + MAX_SIZE_FILTER + ". In rule \"" + id
                     + "\" it is " + size.get());
         }
         return size;
@@ -214,14 +214,14 @@ public final class LifecycleReader {
         return Optional.of(new Expiration.Objects(when(expiration, "Expiration", 1, id)));
     }
 
-    private static When when(Element action, String name, int least, String id) throws LifecycleException {
+    private static When when(Element action, String name, int min, String id) throws LifecycleException {
         Optional<String> date = action.textOf("Date");
         if (date.isPresent() == action.child("Days").isPresent()) {
             throw Element.malformed("the " + name + " of rule \"" + id + "\" needs Days or a Date, and not both");
         }
         return date.isPresent()
                 ? new When.Date(midnight(date.get().strip(), id))
-                : new When.Days(days(action, "Days", name, least, id));
+                : new When.Days(days(action, "Days", name, min, id));
     }
 
     private static Instant midnight(String text, String id) throws LifecycleException {
@@ -235,16 +235,16 @@ public final class LifecycleReader {
                     + "\" is not written as 2027-01-31T00:00:00Z");
         }
         if (!instant.equals(instant.truncatedTo(ChronoUnit.DAYS))) {
-            throw argument("'Date' must be at midnight GMT. In rule \"" + id + "\" it is " + text);
+            throw invalidArgument("'Date' must be at midnight GMT. In rule \"" + id + "\" it is " + text);
         }
         return instant;
     }
 
-    private static int days(Element action, String name, String of, int least, String id) throws LifecycleException {
+    private static int days(Element action, String name, String of, int min, String id) throws LifecycleException {
         long days = number(action, name).orElseThrow(() -> Element.malformed("the " + of + " of rule \"" + id
                 + "\" needs " + name));
-        if (days < least || days > Integer.MAX_VALUE) {
-            throw argument("'" + name + "' for " + of + " action must be a " + (least > 0 ? "positive" : "nonnegative")
+        if (days < min || days > Integer.MAX_VALUE) {
+            throw invalidArgument("'" + name + "' for " + of + " action must be a " + (min > 0 ? "positive" : "nonnegative")
                     + " integer. In rule \"" + id + "\" it is " + days);
         }
         return (int) days;
@@ -260,7 +260,7 @@ public final class LifecycleReader {
 
     private List<Transition> transitions(Element rule, String id) throws LifecycleException {
         List<Transition> transitions = new ArrayList<>();
-        for (Element transition : rule.all("Transition")) {
+        for (Element transition : rule.childrenNamed("Transition")) {
             transition.requireOnly(Set.of("Days", "Date", "StorageClass"), Set.of());
             transitions.add(new Transition(when(transition, "Transition", 0, id), storageClass(transition, id)));
         }
@@ -280,46 +280,46 @@ public final class LifecycleReader {
 
     private static void requireDistinct(List<String> classes, String action, String id) throws LifecycleException {
         if (classes.stream().distinct().count() < classes.size()) {
-            throw argument("'StorageClass' must be different for '" + action + "' actions in same 'Rule'. See rule \""
+            throw invalidArgument("'StorageClass' must be different for '" + action + "' actions in same 'Rule'. See rule \""
                     + id + "\"");
         }
     }
 
-    private static Optional<FormerExpiration> formerExpiration(Element rule, String id) throws LifecycleException {
+    private static Optional<NoncurrentExpiration> readNoncurrentExpiration(Element rule, String id) throws LifecycleException {
         Optional<Element> found = rule.child("NoncurrentVersionExpiration");
         if (found.isEmpty()) {
             return Optional.empty();
         }
         found.get().requireOnly(Set.of(NONCURRENT_DAYS, NEWER), Set.of());
-        return Optional.of(new FormerExpiration(days(found.get(), NONCURRENT_DAYS, found.get().name(), 1, id), newer(
+        return Optional.of(new NoncurrentExpiration(days(found.get(), NONCURRENT_DAYS, found.get().name(), 1, id), readNewerVersions(
                 rule, found.get(), id)));
     }
 
-    private List<FormerTransition> formerTransitions(Element rule, String id) throws LifecycleException {
-        List<FormerTransition> transitions = new ArrayList<>();
-        for (Element transition : rule.all("NoncurrentVersionTransition")) {
+    private List<NoncurrentTransition> readNoncurrentTransitions(Element rule, String id) throws LifecycleException {
+        List<NoncurrentTransition> transitions = new ArrayList<>();
+        for (Element transition : rule.childrenNamed("NoncurrentVersionTransition")) {
             transition.requireOnly(Set.of(NONCURRENT_DAYS, NEWER, "StorageClass"), Set.of());
-            transitions.add(new FormerTransition(days(transition, NONCURRENT_DAYS, transition.name(), 0, id),
-                    newer(rule, transition, id), storageClass(transition, id)));
+            transitions.add(new NoncurrentTransition(days(transition, NONCURRENT_DAYS, transition.name(), 0, id),
+                    readNewerVersions(rule, transition, id), storageClass(transition, id)));
         }
-        requireDistinct(transitions.stream().map(FormerTransition::storageClass).toList(),
+        requireDistinct(transitions.stream().map(NoncurrentTransition::storageClass).toList(),
                 "NoncurrentVersionTransition", id);
         return transitions;
     }
 
     /** Amazon documents a maximum of 100 newer versions, but S3 accepts more. */
-    private static int newer(Element rule, Element action, String id) throws LifecycleException {
+    private static int readNewerVersions(Element rule, Element action, String id) throws LifecycleException {
         if (action.child(NEWER).isEmpty()) {
             return 0;
         }
         if (rule.child("Filter").isEmpty()) {
-            throw request(NEWER + " element can only be used in Lifecycle V2. Write the prefix of rule \"" + id
+            throw invalidRequest(NEWER + " element can only be used in Lifecycle V2. Write the prefix of rule \"" + id
                     + "\" into a Filter");
         }
         return days(action, NEWER, action.name(), 1, id);
     }
 
-    private static Optional<Integer> abort(Element rule, String id) throws LifecycleException {
+    private static Optional<Integer> readAbortDays(Element rule, String id) throws LifecycleException {
         Optional<Element> found = rule.child("AbortIncompleteMultipartUpload");
         if (found.isEmpty()) {
             return Optional.empty();
@@ -329,17 +329,17 @@ public final class LifecycleReader {
     }
 
     /** Uploads and delete markers have neither tags nor a size. */
-    private static void requireFit(LifecycleRule rule) throws LifecycleException {
+    private static void requireCompatibleFilter(LifecycleRule rule) throws LifecycleException {
         Optional<String> action = rule.abortAfter().isPresent()
                 ? Optional.of("AbortIncompleteMultipartUpload")
                 : rule.expiration().filter(Expiration.LoneMarkers.class::isInstance)
                         .map(_ -> "ExpiredObjectDeleteMarker");
         if (action.isPresent() && !rule.filter().tags().isEmpty()) {
-            throw request(action.get() + " cannot be specified with Tags. Write it into a rule of its own, not into \""
+            throw invalidRequest(action.get() + " cannot be specified with Tags. Write it into a rule of its own, not into \""
                     + rule.id() + "\"");
         }
         if (action.isPresent() && rule.filter().hasSize()) {
-            throw request(action.get() + " cannot be specified with Object Size. Write it into a rule of its own, not"
+            throw invalidRequest(action.get() + " cannot be specified with Object Size. Write it into a rule of its own, not"
                     + " into \"" + rule.id() + "\"");
         }
     }
@@ -350,19 +350,19 @@ public final class LifecycleReader {
                 .map(expiration -> ((Expiration.Objects) expiration).when());
         List<When> moves = rule.transitions().stream().map(Transition::when).toList();
         if (Stream.concat(expires.stream(), moves.stream()).map(Object::getClass).distinct().count() > 1) {
-            throw request("Found mixed 'Date' and 'Days' based " + (expires.isPresent() ? "Expiration and " : "")
+            throw invalidRequest("Found mixed 'Date' and 'Days' based " + (expires.isPresent() ? "Expiration and " : "")
                     + "Transition actions in lifecycle rule \"" + rule.id() + "\"; write two rules");
         }
         for (When move : moves) {
             if (expires.isPresent() && !isLater(expires.get(), move)) {
                 String unit = move instanceof When.Days ? "Days" : "Date";
-                throw argument("'" + unit + "' in the Expiration action must be greater than '" + unit
+                throw invalidArgument("'" + unit + "' in the Expiration action must be greater than '" + unit
                         + "' in the Transition action. In rule \"" + rule.id() + "\" it is not");
             }
         }
-        int last = rule.formerTransitions().stream().mapToInt(FormerTransition::days).max().orElse(-1);
-        if (rule.formerExpiration().isPresent() && rule.formerExpiration().get().days() <= last) {
-            throw argument("'NoncurrentDays' in the NoncurrentVersionExpiration action must be greater than"
+        int last = rule.noncurrentTransitions().stream().mapToInt(NoncurrentTransition::days).max().orElse(-1);
+        if (rule.noncurrentExpiration().isPresent() && rule.noncurrentExpiration().get().days() <= last) {
+            throw invalidArgument("'NoncurrentDays' in the NoncurrentVersionExpiration action must be greater than"
                     + " 'NoncurrentDays' in the NoncurrentVersionTransition action. In rule \"" + rule.id()
                     + "\" it is not");
         }
@@ -375,11 +375,11 @@ public final class LifecycleReader {
         };
     }
 
-    private static LifecycleException argument(String message) {
+    private static LifecycleException invalidArgument(String message) {
         return new LifecycleException(Kind.INVALID_ARGUMENT, message);
     }
 
-    private static LifecycleException request(String message) {
+    private static LifecycleException invalidRequest(String message) {
         return new LifecycleException(Kind.INVALID_REQUEST, message);
     }
 }

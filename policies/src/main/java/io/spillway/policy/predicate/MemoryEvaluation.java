@@ -78,7 +78,7 @@ public record MemoryEvaluation(Facts facts, Instant now) implements PredicateVis
     }
 
     @Override
-    public Truth place(Predicate.PlaceIs node) {
+    public Truth place(Predicate.VersionPositionIs node) {
         return compare(node.relation(), Long.compare(facts.place().number(), node.number()));
     }
 

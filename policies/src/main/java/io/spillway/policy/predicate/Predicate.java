@@ -65,9 +65,9 @@ public sealed interface Predicate {
     }
 
     /** Whether the predicate depends on a version's position among the versions of its key. */
-    default boolean asksForPlace() {
+    default boolean dependsOnVersionPosition() {
         return leaves().anyMatch(leaf -> switch (leaf) {
-            case PlaceIs _ -> true;
+            case VersionPositionIs _ -> true;
             case IsSet(FlagFact fact) -> fact == FlagFact.CURRENT;
             case ElapsedIs(ElapsedFact fact, _, _) -> fact == ElapsedFact.NONCURRENT_AGE;
             case NowIs(_, ObjectDate date) -> date.origin().fact() == ElapsedFact.NONCURRENT_AGE;
@@ -76,7 +76,7 @@ public sealed interface Predicate {
     }
 
     /** Whether it reads the modification time of the file. */
-    default boolean asksForMtime() {
+    default boolean dependsOnMtime() {
         return leaves().anyMatch(leaf -> switch (leaf) {
             case MtimeIs _ -> true;
             case ElapsedIs(ElapsedFact fact, _, _) -> fact == ElapsedFact.FILE_AGE;
@@ -87,11 +87,11 @@ public sealed interface Predicate {
     }
 
     /** Whether it reads user metadata or read counts, which costs one more lookup for each object. */
-    default boolean asksForMetadata() {
+    default boolean dependsOnMetadata() {
         return leaves().anyMatch(leaf -> switch (leaf) {
             case TextIs(TextFact fact, _, _) -> fact instanceof Facts.MetadataFact;
             case TextIn(TextFact fact, _) -> fact instanceof Facts.MetadataFact;
-            case Residual(UnicodeMatch match) -> match.exact().asksForMetadata();
+            case Residual(UnicodeMatch match) -> match.exact().dependsOnMetadata();
             case Residual(Condition condition) -> condition.text().contains(Facts.METADATA);
             case ReadsAtLeast _ -> true;
             default -> false;
@@ -99,7 +99,7 @@ public sealed interface Predicate {
     }
 
     /** Whether it compares this time of the object or of its folder. */
-    default boolean asksFor(ElapsedFact wanted) {
+    default boolean dependsOn(ElapsedFact wanted) {
         return leaves().anyMatch(leaf -> switch (leaf) {
             case ElapsedIs(ElapsedFact fact, _, _) -> fact == wanted;
             case NowIs(_, ObjectDate date) -> date.origin().fact() == wanted;
@@ -118,13 +118,13 @@ public sealed interface Predicate {
     }
 
     /** Whether it asks for a folder, read counts or the calendar, none of which changes a fixed time after a column of the object. */
-    default boolean asksForDerivedFacts() {
+    default boolean dependsOnDerivedFacts() {
         return leaves().anyMatch(
                 leaf -> leaf instanceof NowIs || leaf instanceof FolderSizeIs || leaf instanceof ReadsAtLeast);
     }
 
     /** Returns the predicate's comparisons of the object's own times with a fixed duration. */
-    default Stream<ElapsedIs> timed() {
+    default Stream<ElapsedIs> timeConditions() {
         return leaves().filter(ElapsedIs.class::isInstance).map(ElapsedIs.class::cast);
     }
 
@@ -132,7 +132,7 @@ public sealed interface Predicate {
     sealed interface Leaf extends Predicate {}
 
     /** A leaf over what a container's file keeps in columns, so that a query there can answer it exactly. */
-    sealed interface Stored extends Leaf {}
+    sealed interface ColumnLeaf extends Leaf {}
 
     record Constant(boolean value) implements Predicate {
         @Override
@@ -170,7 +170,7 @@ public sealed interface Predicate {
         }
     }
 
-    record SizeIs(Relation relation, long bytes) implements Stored {
+    record SizeIs(Relation relation, long bytes) implements ColumnLeaf {
         @Override
         public <R> R accept(PredicateVisitor<R> visitor) {
             return visitor.size(this);
@@ -181,14 +181,14 @@ public sealed interface Predicate {
      * Time since something happened, compared to the nanosecond. A query over a column that is kept coarser turns
      * {@code now - column > duration} into a bound on the column and rounds that bound outwards.
      */
-    record ElapsedIs(ElapsedFact fact, Relation relation, Duration duration) implements Stored {
+    record ElapsedIs(ElapsedFact fact, Relation relation, Duration duration) implements ColumnLeaf {
         @Override
         public <R> R accept(PredicateVisitor<R> visitor) {
             return visitor.elapsed(this);
         }
     }
 
-    record CreatedIs(Relation relation, Instant instant) implements Stored {
+    record CreatedIs(Relation relation, Instant instant) implements ColumnLeaf {
         @Override
         public <R> R accept(PredicateVisitor<R> visitor) {
             return visitor.created(this);
@@ -196,7 +196,7 @@ public sealed interface Predicate {
     }
 
     /** When the file was last modified, else when the version was written. */
-    record MtimeIs(Relation relation, Instant instant) implements Stored {
+    record MtimeIs(Relation relation, Instant instant) implements ColumnLeaf {
         @Override
         public <R> R accept(PredicateVisitor<R> visitor) {
             return visitor.mtime(this);
@@ -204,7 +204,7 @@ public sealed interface Predicate {
     }
 
     /** The whole key begins with the prefix: a range of the key's index. */
-    record KeyStartsWith(String prefix) implements Stored {
+    record KeyStartsWith(String prefix) implements ColumnLeaf {
         @Override
         public <R> R accept(PredicateVisitor<R> visitor) {
             return visitor.keyPrefix(this);
@@ -212,7 +212,7 @@ public sealed interface Predicate {
     }
 
     /** The place of the version among those of its key; 1 is the current one. */
-    record PlaceIs(Relation relation, long number) implements Leaf {
+    record VersionPositionIs(Relation relation, long number) implements Leaf {
         @Override
         public <R> R accept(PredicateVisitor<R> visitor) {
             return visitor.place(this);
@@ -277,8 +277,8 @@ public sealed interface Predicate {
         }
     }
 
-    /** The version was read at least {@code count} times, from 1 to {@link Facts#MOST_READS}, within the period before now. */
-    record ReadsAtLeast(int count, Duration period) implements Stored {
+    /** The version was read at least {@code count} times, from 1 to {@link Facts#MAX_READS}, within the period before now. */
+    record ReadsAtLeast(int count, Duration period) implements ColumnLeaf {
         @Override
         public <R> R accept(PredicateVisitor<R> visitor) {
             return visitor.reads(this);
@@ -393,7 +393,7 @@ public sealed interface Predicate {
 
         R keyPrefix(Predicate.KeyStartsWith node);
 
-        R place(Predicate.PlaceIs node);
+        R place(Predicate.VersionPositionIs node);
 
         R flag(Predicate.IsSet node);
 

@@ -9,7 +9,7 @@ import io.spillway.policy.fact.ObjectDate;
 import io.spillway.policy.predicate.Predicate.PredicateVisitor;
 
 /**
- * What a container's file can answer of a predicate: a tree of {@link Predicate.Stored} leaves, constants, {@code and} and
+ * What a container's file can answer of a predicate: a tree of {@link Predicate.ColumnLeaf} leaves, constants, {@code and} and
  * {@code or} that is true for every object for which the predicate is true (and maybe for more). A query selects by
  * {@code candidates}; the predicate itself is then evaluated for each row, which {@code exact} makes needless.
  *
@@ -49,7 +49,7 @@ public record Pushdown(Predicate candidates, boolean exact) {
 
         @Override
         public Pushdown size(Predicate.SizeIs node) {
-            return stored(new Predicate.SizeIs(signed(node.relation()), node.bytes()));
+            return stored(new Predicate.SizeIs(applyNegation(node.relation()), node.bytes()));
         }
 
         @Override
@@ -59,26 +59,26 @@ public record Pushdown(Predicate candidates, boolean exact) {
                 return new Pushdown(Predicate.never(), true);
             }
 
-            return stored(new Predicate.ElapsedIs(node.fact(), signed(node.relation()), node.duration()));
+            return stored(new Predicate.ElapsedIs(node.fact(), applyNegation(node.relation()), node.duration()));
         }
 
         @Override
         public Pushdown created(Predicate.CreatedIs node) {
-            return stored(new Predicate.CreatedIs(signed(node.relation()), node.instant()));
+            return stored(new Predicate.CreatedIs(applyNegation(node.relation()), node.instant()));
         }
 
         @Override
         public Pushdown mtime(Predicate.MtimeIs node) {
-            return stored(new Predicate.MtimeIs(signed(node.relation()), node.instant()));
+            return stored(new Predicate.MtimeIs(applyNegation(node.relation()), node.instant()));
         }
 
         @Override
         public Pushdown keyPrefix(Predicate.KeyStartsWith node) {
-            return negated ? unanswered() : stored(node);
+            return negated ? notPushedDown() : stored(node);
         }
 
         @Override
-        public Pushdown place(Predicate.PlaceIs node) {
+        public Pushdown place(Predicate.VersionPositionIs node) {
             return decided(node.relation().holds(Long.compare(Place.CURRENT.number(), node.number())));
         }
 
@@ -93,67 +93,67 @@ public record Pushdown(Predicate candidates, boolean exact) {
 
         @Override
         public Pushdown text(Predicate.TextIs node) {
-            return unanswered();
+            return notPushedDown();
         }
 
         @Override
         public Pushdown textIn(Predicate.TextIn node) {
-            return unanswered();
+            return notPushedDown();
         }
 
         @Override
         public Pushdown hasTag(Predicate.HasTag node) {
-            return unanswered();
+            return notPushedDown();
         }
 
         @Override
         public Pushdown date(Predicate.NowIs node) {
             ObjectDate date = node.date();
             ElapsedFact fact = date.origin().fact();
-            Relation relation = signed(node.relation());
+            Relation relation = applyNegation(node.relation());
             if (fact == ElapsedFact.NONCURRENT_AGE) {
                 return new Pushdown(Predicate.never(), true);
             }
             // Every object is at least as old and as idle as its folder, but a young folder may have old objects.
             if (!relation.holds(-1)) {
-                return new Pushdown(new Predicate.ElapsedIs(fact, Relation.GREATER_OR_EQUAL, date.shortest()), false);
+                return new Pushdown(new Predicate.ElapsedIs(fact, Relation.GREATER_OR_EQUAL, date.minOffset()), false);
             }
             return !relation.holds(1) && date.origin() instanceof ObjectDate.Origin.OfObject
-                    ? new Pushdown(new Predicate.ElapsedIs(fact, Relation.LESS_OR_EQUAL, date.longest()), false)
-                    : unanswered();
+                    ? new Pushdown(new Predicate.ElapsedIs(fact, Relation.LESS_OR_EQUAL, date.maxOffset()), false)
+                    : notPushedDown();
         }
 
         @Override
         public Pushdown folderSize(Predicate.FolderSizeIs node) {
-            return unanswered();
+            return notPushedDown();
         }
 
         @Override
         public Pushdown reads(Predicate.ReadsAtLeast node) {
-            return negated ? unanswered() : stored(node);
+            return negated ? notPushedDown() : stored(node);
         }
 
         @Override
         public Pushdown locked(Predicate.IsLocked node) {
-            return unanswered();
+            return notPushedDown();
         }
 
         @Override
         public Pushdown residual(Predicate.Residual node) {
             return !negated && node.condition() instanceof UnicodeMatch match
                     ? new Pushdown(match.keyRange(), false)
-                    : unanswered();
+                    : notPushedDown();
         }
 
-        private Relation signed(Relation relation) {
+        private Relation applyNegation(Relation relation) {
             return negated ? relation.negated() : relation;
         }
 
-        private static Pushdown stored(Predicate.Stored leaf) {
+        private static Pushdown stored(Predicate.ColumnLeaf leaf) {
             return new Pushdown(leaf, true);
         }
 
-        private static Pushdown unanswered() {
+        private static Pushdown notPushedDown() {
             return new Pushdown(Predicate.always(), false);
         }
 

@@ -36,17 +36,17 @@ public record EnteredPrice(Map<String, String> settings) {
     }
 
     /** What was not entered comes from the target's list prices, and is free if it has none. */
-    public Tariff over(Optional<Tariff> listed, String target, String date) {
+    public Tariff toTariff(Optional<Tariff> listed, String target, String date) {
         String currency = settings.getOrDefault("currency", "");
         Tariff base = listed.map(list -> list.book().currency().equals(currency) ? list : list.withoutAmounts())
                 .orElseGet(() -> Tariff.disks(0, currency));
         var book = new Tariff.Book("target", currency, "entered for target " + target, date,
                 listed.map(list -> list.book().gigabyte()).orElse(1L << 30), base.book().month());
-        return new Tariff(new Place("target", target, "entered"), book, flat("storage").orElseThrow(),
+        return new Tariff(new TariffId("target", target, "entered"), book, flat("storage").orElseThrow(),
                 amount("put").orElse(base.put()),
                 amount("put").orElse(base.part()), amount("get").orElse(base.get()), base.retrieval(), base.restores(),
-                base.least(),
-                base.overhead(), base.watched(),
+                base.minimums(),
+                base.overhead(), base.autoTiering(),
                 flat("download").map(steps -> new Tariff.Download(0, 0, steps)).orElse(base.download()));
     }
 
@@ -54,7 +54,7 @@ public record EnteredPrice(Map<String, String> settings) {
         return Optional.ofNullable(settings.get(key)).map(Double::parseDouble).map(Money::of);
     }
 
-    private Optional<List<Tariff.Step>> flat(String key) {
-        return amount(key).map(price -> List.of(new Tariff.Step(Double.POSITIVE_INFINITY, price)));
+    private Optional<List<Tariff.PriceTier>> flat(String key) {
+        return amount(key).map(price -> List.of(new Tariff.PriceTier(Double.POSITIVE_INFINITY, price)));
     }
 }

@@ -30,7 +30,7 @@ public record Money(double amount, boolean complete) {
     }
 
     /** Formats the amount for a sentence: in whole units, or with cents if it is below 1. */
-    public String text(String currency) {
+    public String format(String currency) {
         double size = Math.abs(amount);
         String number = size == 0
                 ? "0"
@@ -42,7 +42,7 @@ public record Money(double amount, boolean complete) {
     }
 
     /** Formats the amount for a table, always with cents. */
-    public String cents() {
+    public String formatWithCents() {
         return complete || amount != 0
                 ? (complete ? "" : "over ") + String.format(Locale.ROOT, "%,.2f", amount + 0.0)
                 : "unknown";

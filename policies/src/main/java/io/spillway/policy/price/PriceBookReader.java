@@ -10,15 +10,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-import io.spillway.policy.price.PriceBooks.Read;
+import io.spillway.policy.price.PriceBooks.ParseResult;
 import io.spillway.policy.price.Tariff.Book;
 import io.spillway.policy.price.Tariff.Download;
-import io.spillway.policy.price.Tariff.Least;
+import io.spillway.policy.price.Tariff.Minimums;
 import io.spillway.policy.price.Tariff.Overhead;
 import io.spillway.policy.price.Tariff.Restore;
-import io.spillway.policy.price.Tariff.Step;
-import io.spillway.policy.price.Tariff.Unread;
-import io.spillway.policy.price.Tariff.Watched;
+import io.spillway.policy.price.Tariff.PriceTier;
+import io.spillway.policy.price.Tariff.IdleTier;
+import io.spillway.policy.price.Tariff.AutoTiering;
 import io.spillway.policy.yaml.Fields;
 import io.spillway.policy.yaml.Problem;
 import io.spillway.policy.yaml.Problems;
@@ -29,9 +29,9 @@ import io.spillway.policy.yaml.YamlReader.MalformedYamlException;
 /** Reads the file of one provider's prices. */
 final class PriceBookReader {
     private static final String UNKNOWN = "unknown";
-    private static final Set<String> BOOK = Set.of("apiVersion", "prices", "currency", "source", "date", "gigabyte",
+    private static final Set<String> BOOK_KEYS = Set.of("apiVersion", "prices", "currency", "source", "date", "gigabyte",
             "month", "regions");
-    private static final Set<String> CLASS = Set.of("storage", "put", "part", "get", "retrieval", "restore", "least",
+    private static final Set<String> CLASS_KEYS = Set.of("storage", "put", "part", "get", "retrieval", "restore", "least",
             "overhead", "watched");
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,12}([.][0-9]{1,12})?");
@@ -47,20 +47,20 @@ final class PriceBookReader {
         this.known = known;
     }
 
-    Read read(String text) {
+    ParseResult read(String text) {
         try {
-            List<Tariff> classes = Fields.of("a price book", YamlReader.read(text), BOOK, Set.of(), problems)
-                    .map(this::book).orElse(List.of());
+            List<Tariff> classes = Fields.of("a price book", YamlReader.read(text), BOOK_KEYS, Set.of(), problems)
+                    .map(this::readBook).orElse(List.of());
             if (problems.isEmpty()) {
-                return new Read.Accepted(known.with(classes, notices), classes);
+                return new ParseResult.Accepted(known.with(classes, notices), classes);
             }
         } catch (MalformedYamlException e) {
             problems.add(e.position(), String.valueOf(e.getMessage()), e.remedy());
         }
-        return new Read.Rejected(problems.inOrder(text));
+        return new ParseResult.Rejected(problems.inOrder(text));
     }
 
-    private List<Tariff> book(Fields fields) {
+    private List<Tariff> readBook(Fields fields) {
         fields.requireVersion();
         Optional<String> provider = name(fields, "prices", "write the provider, as in \"prices: aws\"");
         Optional<String> currency = name(fields, "currency", "write the currency, as in \"currency: USD\"")
@@ -84,23 +84,23 @@ final class PriceBookReader {
         fields.required("regions", "write each region with its classes").ifPresent(node -> {
             if (provider.isPresent() && currency.isPresent() && source.isPresent() && date.isPresent()) {
                 Book book = new Book(provider.get(), currency.get(), source.get(), date.get(), gigabyte, month);
-                entries("\"regions\"", node).forEach(region -> region(book, fields.at("prices"), region, classes));
+                entries("\"regions\"", node).forEach(region -> readRegion(book, fields.at("prices"), region, classes));
             }
         });
         return classes;
     }
 
-    private void region(Book book, Yaml.Position provider, Yaml.Entry region, List<Tariff> classes) {
+    private void readRegion(Book book, Yaml.Position provider, Yaml.Entry region, List<Tariff> classes) {
         requireName("a region", region);
         Fields.of("a region", region.value(), Set.of("download", "classes"), Set.of(), problems).ifPresent(fields -> {
             Optional<Download> download = fields.optional("download").flatMap(this::download);
             fields.required("classes", "write each storage class with its prices")
                     .ifPresent(node -> entries("\"classes\"", node).forEach(entry -> {
                         requireName("a storage class", entry);
-                        Place place = new Place(book.provider(), region.key(), entry.key());
-                        notice(place, book, provider, region.at(), entry);
-                        Fields.of("a storage class", entry.value(), CLASS, Set.of(), problems).ifPresent(prices -> {
-                            classes.add(tariff(place, book, prices, download));
+                        TariffId place = new TariffId(book.provider(), region.key(), entry.key());
+                        addNotices(place, book, provider, region.at(), entry);
+                        Fields.of("a storage class", entry.value(), CLASS_KEYS, Set.of(), problems).ifPresent(prices -> {
+                            classes.add(readTariff(place, book, prices, download));
                             prices.optional("storage")
                                     .flatMap(price -> PriceNotice.ofStorage(classes.getLast(), price.at(), known))
                                     .ifPresent(notices::add);
@@ -110,26 +110,26 @@ final class PriceBookReader {
     }
 
     /** Reads a tariff. An omitted price comes from the known prices, or else is unknown. */
-    private Tariff tariff(Place place, Book book, Fields prices, Optional<Download> download) {
+    private Tariff readTariff(TariffId place, Book book, Fields prices, Optional<Download> download) {
         Optional<Tariff> former = known.find(place).map(old -> isSameCurrency(old, book) ? old : old.withoutAmounts());
         Money put = price(prices, "put", former.map(Tariff::put));
         return new Tariff(place, book,
                 prices.optional("storage").map(this::steps).or(() -> former.map(Tariff::storage))
-                        .orElse(List.of(new Step(Double.POSITIVE_INFINITY, Money.UNKNOWN))),
+                        .orElse(List.of(new PriceTier(Double.POSITIVE_INFINITY, Money.UNKNOWN))),
                 put, price(prices, "part", former.filter(_ -> !prices.has("put")).map(Tariff::part).or(
                         () -> Optional.of(put))),
                 price(prices, "get", former.map(Tariff::get)),
                 price(prices, "retrieval", former.map(Tariff::retrieval).or(() -> Optional.of(Money.ZERO))),
                 prices.optional("restore").map(this::restores).or(() -> former.map(Tariff::restores)).orElse(List.of()),
-                prices.optional("least").map(this::least).or(() -> former.map(Tariff::least)).orElse(new Least(0, 0)),
+                prices.optional("least").map(this::readMinimums).or(() -> former.map(Tariff::minimums)).orElse(new Minimums(0, 0)),
                 prices.optional("overhead").map(this::overhead).or(() -> former.map(Tariff::overhead))
                         .orElse(Overhead.NONE),
-                prices.optional("watched").map(this::watched).or(() -> former.map(Tariff::watched))
-                        .orElse(Watched.NOT),
+                prices.optional("watched").map(this::readAutoTiering).or(() -> former.map(Tariff::autoTiering))
+                        .orElse(AutoTiering.DISABLED),
                 download.or(() -> former.map(Tariff::download)).orElse(Download.UNKNOWN));
     }
 
-    private void notice(Place place, Book book, Yaml.Position provider, Yaml.Position region, Yaml.Entry entry) {
+    private void addNotices(TariffId place, Book book, Yaml.Position provider, Yaml.Position region, Yaml.Entry entry) {
         Optional<Tariff> former = known.find(place);
         if (former.isEmpty()) {
             PriceNotice.ofNew(place, provider, region, entry.at(), known).ifPresent(notices::add);
@@ -156,10 +156,10 @@ final class PriceBookReader {
         return restores;
     }
 
-    private Least least(Yaml node) {
+    private Minimums readMinimums(Yaml node) {
         return Fields.of("\"least\"", node, Set.of("size", "days"), Set.of(), problems).map(
-                least -> new Least(least.has("size") ? least.size("size").orElse(0L) : 0, days(least)))
-                .orElse(new Least(0, 0));
+                least -> new Minimums(least.has("size") ? least.size("size").orElse(0L) : 0, days(least)))
+                .orElse(new Minimums(0, 0));
     }
 
     private Overhead overhead(Yaml node) {
@@ -169,18 +169,18 @@ final class PriceBookReader {
                 .orElse(Overhead.NONE);
     }
 
-    private Watched watched(Yaml node) {
+    private AutoTiering readAutoTiering(Yaml node) {
         return Fields.of("\"watched\"", node, Set.of("from", "fee", "unread"), Set.of(), problems).map(watched -> {
-            List<Unread> unread = new ArrayList<>();
+            List<IdleTier> unread = new ArrayList<>();
             watched.requiredList("unread", "write \"unread: [{ days: 30, price: 0.0125 }]\"").orElse(List.of())
                     .forEach(item -> Fields.of("a time unread", item, Set.of("days", "price"), Set.of(), problems)
-                            .ifPresent(stage -> unread.add(new Unread(days(stage),
+                            .ifPresent(stage -> unread.add(new IdleTier(days(stage),
                                     price(stage, "price", Optional.empty())))));
-            if (unread.size() > Watched.STAGES) {
-                problems.add(watched.at("unread"), "more than " + Watched.STAGES + " times unread", "leave some out");
+            if (unread.size() > AutoTiering.MAX_STAGES) {
+                problems.add(watched.at("unread"), "more than " + AutoTiering.MAX_STAGES + " times unread", "leave some out");
             }
-            return new Watched(watched.size("from").orElse(0L), price(watched, "fee", Optional.empty()), unread);
-        }).orElse(Watched.NOT);
+            return new AutoTiering(watched.size("from").orElse(0L), price(watched, "fee", Optional.empty()), unread);
+        }).orElse(AutoTiering.DISABLED);
     }
 
     private Optional<Download> download(Yaml node) {
@@ -189,13 +189,13 @@ final class PriceBookReader {
                         download.required("price", STEPS_REMEDY).map(this::steps).orElse(List.of())));
     }
 
-    private List<Step> steps(Yaml node) {
+    private List<PriceTier> steps(Yaml node) {
         if (!(node instanceof Yaml.Sequence(_, List<Yaml> items))) {
-            return List.of(new Step(Double.POSITIVE_INFINITY, node instanceof Yaml.Scalar scalar
+            return List.of(new PriceTier(Double.POSITIVE_INFINITY, node instanceof Yaml.Scalar scalar
                     ? price(scalar)
-                    : wrong(node, STEPS_REMEDY)));
+                    : reportInvalidPrice(node, STEPS_REMEDY)));
         }
-        List<Step> steps = new ArrayList<>();
+        List<PriceTier> steps = new ArrayList<>();
         double before = 0;
         for (Yaml item : items) {
             Optional<Fields> step = Fields.of("a step", item, Set.of("upTo", "price"), Set.of(), problems);
@@ -204,7 +204,7 @@ final class PriceBookReader {
             if (upTo <= before) {
                 problems.add(item.at(), "the steps do not grow", STEPS_REMEDY);
             }
-            step.ifPresent(fields -> steps.add(new Step(upTo, price(fields, "price", Optional.empty()))));
+            step.ifPresent(fields -> steps.add(new PriceTier(upTo, price(fields, "price", Optional.empty()))));
             before = upTo;
         }
         if (before != Double.POSITIVE_INFINITY) {
@@ -223,10 +223,10 @@ final class PriceBookReader {
         }
         return NUMBER.matcher(written.text()).matches()
                 ? Money.of(Double.parseDouble(written.text()))
-                : wrong(written, PRICE_REMEDY);
+                : reportInvalidPrice(written, PRICE_REMEDY);
     }
 
-    private Money wrong(Yaml node, String remedy) {
+    private Money reportInvalidPrice(Yaml node, String remedy) {
         problems.add(node.at(), (node instanceof Yaml.Scalar scalar ? "\"" + scalar.text() + "\"" : node.kind())
                 + " is not a price", remedy);
         return Money.UNKNOWN;

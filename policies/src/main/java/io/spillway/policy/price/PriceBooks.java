@@ -19,9 +19,9 @@ import io.spillway.policy.yaml.Problem;
 
 /** The built-in prices, overlaid with the user's own price books. */
 public final class PriceBooks {
-    private static final List<String> OURS = List.of("aws.yaml", "b2.yaml");
+    private static final List<String> BUILT_IN_BOOKS = List.of("aws.yaml", "b2.yaml");
     /** Where a connector has its own book. */
-    private static final String OF_CONNECTOR = "META-INF/spillway/prices.yaml";
+    private static final String CONNECTOR_BOOK_RESOURCE = "META-INF/spillway/prices.yaml";
 
     /** The tariffs by lower-case ID, so that lookups ignore letter case. */
     private final Map<String, Tariff> tariffs;
@@ -33,13 +33,13 @@ public final class PriceBooks {
         this.tariffs = Map.copyOf(tariffs);
     }
 
-    public static PriceBooks ours() {
+    public static PriceBooks builtIn() {
         PriceBooks books = new PriceBooks(Map.of(), List.of());
-        for (URL name : Stream.concat(OURS.stream().map(PriceBooks.class::getResource),
-                PriceBooks.class.getClassLoader().resources(OF_CONNECTOR)).toList()) {
+        for (URL name : Stream.concat(BUILT_IN_BOOKS.stream().map(PriceBooks.class::getResource),
+                PriceBooks.class.getClassLoader().resources(CONNECTOR_BOOK_RESOURCE)).toList()) {
             books = switch (books.with(text(name))) {
-                case Read.Accepted(PriceBooks more, _) -> more;
-                case Read.Rejected(List<Problem> problems) -> throw new IllegalStateException(name + ": " + problems);
+                case ParseResult.Accepted(PriceBooks more, _) -> more;
+                case ParseResult.Rejected(List<Problem> problems) -> throw new IllegalStateException(name + ": " + problems);
             };
         }
         return new PriceBooks(books.tariffs, List.of());
@@ -57,31 +57,31 @@ public final class PriceBooks {
      * These prices, and over them those of a text. A class that is known already keeps the prices that the text leaves out: a
      * contract need only say what it changes.
      */
-    public Read with(String text) {
+    public ParseResult with(String text) {
         return new PriceBookReader(this).read(text);
     }
 
     /** The result of parsing a price book. */
-    public sealed interface Read {
+    public sealed interface ParseResult {
         /**
          * The books with those of the text.
          *
          * @param classes that the text describes
          */
-        record Accepted(PriceBooks books, List<Tariff> classes) implements Read {}
+        record Accepted(PriceBooks books, List<Tariff> classes) implements ParseResult {}
 
         /** The price book is invalid. It has at least one problem, and they are in text order. */
-        record Rejected(List<Problem> problems) implements Read {
+        record Rejected(List<Problem> problems) implements ParseResult {
             public Rejected {
                 problems = List.copyOf(problems);
             }
         }
     }
 
-    public PriceBooks with(List<Tariff> more, List<PriceNotice> doubts) {
+    public PriceBooks with(List<Tariff> more, List<PriceNotice> newNotices) {
         Map<String, Tariff> all = new TreeMap<>(tariffs);
         more.forEach(tariff -> all.put(key(tariff.place()), tariff));
-        return new PriceBooks(all, Stream.concat(notices.stream(), doubts.stream()).toList());
+        return new PriceBooks(all, Stream.concat(notices.stream(), newNotices.stream()).toList());
     }
 
     /** Returns the likely mistakes in the user's price books. */
@@ -89,12 +89,12 @@ public final class PriceBooks {
         return notices;
     }
 
-    public Optional<Tariff> find(Place place) {
+    public Optional<Tariff> find(TariffId place) {
         return Optional.ofNullable(tariffs.get(key(place)));
     }
 
     /** Returns advice for the user when a location has no prices. */
-    public String remedy(Place place) {
+    public String remedy(TariffId place) {
         List<String> known = new ArrayList<>(all().stream().map(tariff -> tariff.place().toString()).toList());
         return Suggestion.nearest(place.toString(), known).map(near -> "did you mean " + near + "? ").orElse("")
                 + "\"spillway target prices list\" shows the known ones; give others with --prices FILE";
@@ -104,7 +104,7 @@ public final class PriceBooks {
         return tariffs.values().stream().sorted(Comparator.comparing(tariff -> tariff.place().toString())).toList();
     }
 
-    private static String key(Place place) {
+    private static String key(TariffId place) {
         return place.toString().toLowerCase(Locale.ROOT);
     }
 }

@@ -18,7 +18,7 @@ import io.spillway.policy.yaml.Yaml.Position;
  * @param meant the known place that the notice is about, if there is one
  * @param misspelt whether the book's place is that one for certain, so that its prices would never be used
  */
-public record PriceNotice(Problem problem, Place place, Optional<Place> meant, boolean misspelt) {
+public record PriceNotice(Problem problem, TariffId place, Optional<TariffId> meant, boolean misspelt) {
 
     private static final Map<String, String> PROVIDERS = Map.of("amazon", "aws", "s3", "aws", "awss3", "aws",
             "amazons3",
@@ -53,18 +53,18 @@ public record PriceNotice(Problem problem, Place place, Optional<Place> meant, b
     }
 
     /** Warns if a new tariff ID looks like a misspelling. */
-    static Optional<PriceNotice> ofNew(Place place, Position provider, Position region, Position storageClass,
+    static Optional<PriceNotice> ofNew(TariffId place, Position provider, Position region, Position storageClass,
             PriceBooks known) {
-        List<Place> places = known.all().stream().map(Tariff::place).toList();
-        Optional<Place> same = places.stream().filter(other -> letters(other).equals(letters(place))).findFirst();
+        List<TariffId> places = known.all().stream().map(Tariff::place).toList();
+        Optional<TariffId> same = places.stream().filter(other -> normalise(other).equals(normalise(place))).findFirst();
         boolean misspelt = same.isPresent() || place.provider().equalsIgnoreCase("aws")
                 && !(AWS_REGION.matcher(place.region().toLowerCase(Locale.ROOT)).matches()
                         && AWS_CLASSES.contains(place.storageClass().toUpperCase(Locale.ROOT)));
-        Optional<Place> meant = same.or(() -> Suggestion.nearest(place.toString(), places.stream()
+        Optional<TariffId> meant = same.or(() -> Suggestion.nearest(place.toString(), places.stream()
                 .filter(other -> misspelt
                         || isNear(place.provider(), other.provider()) && isNear(place.region(), other.region())
                                 && isNear(place.storageClass(), other.storageClass()))
-                .map(Place::toString).toList()).flatMap(Place::parse));
+                .map(TariffId::toString).toList()).flatMap(TariffId::parse));
         if (meant.isEmpty() && !misspelt) {
             return Optional.empty();
         }
@@ -86,18 +86,18 @@ public record PriceNotice(Problem problem, Place place, Optional<Place> meant, b
         return Suggestion.nearest(written, List.of(known)).isPresent();
     }
 
-    private static String letters(Place place) {
-        String provider = letters(place.provider());
-        return PROVIDERS.getOrDefault(provider, provider) + ":" + letters(place.region()) + ":"
-                + letters(place.storageClass());
+    private static String normalise(TariffId place) {
+        String provider = normalise(place.provider());
+        return PROVIDERS.getOrDefault(provider, provider) + ":" + normalise(place.region()) + ":"
+                + normalise(place.storageClass());
     }
 
-    private static String letters(String name) {
+    private static String normalise(String name) {
         return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
     }
 
     /** Whether it matters to a bill that takes its prices from these places. */
-    public boolean concerns(Collection<Place> used) {
+    public boolean concerns(Collection<TariffId> used) {
         return misspelt
                 || meant.filter(used::contains).isPresent() && (meant.get().equals(place) || !used.contains(place));
     }

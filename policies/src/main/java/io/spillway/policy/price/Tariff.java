@@ -14,13 +14,13 @@ import java.util.List;
  * @param get a GET or HEAD request
  * @param retrieval the fee for bytes read, excluding egress
  * @param restores the archive restore options, cheapest first; empty if reads need no restore
- * @param least the minimum billed size and duration
+ * @param minimums the minimum billed size and duration
  * @param overhead the extra bytes billed per archived object
- * @param watched the prices of automatic tiering
+ * @param autoTiering the prices of automatic tiering
  * @param download egress to the internet
  */
-public record Tariff(Place place, Book book, List<Step> storage, Money put, Money part, Money get, Money retrieval,
-        List<Restore> restores, Least least, Overhead overhead, Watched watched, Download download) {
+public record Tariff(TariffId place, Book book, List<PriceTier> storage, Money put, Money part, Money get, Money retrieval,
+        List<Restore> restores, Minimums minimums, Overhead overhead, AutoTiering autoTiering, Download download) {
     private static final double THOUSAND = 1000;
 
     public Tariff {
@@ -37,7 +37,7 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
     public record Book(String provider, String currency, String source, String date, long gigabyte, Duration month) {}
 
     /** A price tier, from the end of the previous tier up to {@code upTo} gigabytes. */
-    public record Step(double upTo, Money price) {}
+    public record PriceTier(double upTo, Money price) {}
 
     /**
      * An archive restore option.
@@ -61,7 +61,7 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
         }
     }
 
-    public record Least(long size, int days) {}
+    public record Minimums(long size, int days) {}
 
     /**
      * Bytes of every object besides its own.
@@ -78,18 +78,18 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
      *
      * @param from the minimum monitored size; smaller objects cost the class's price
      * @param fee the monthly fee per 1,000 monitored objects
-     * @param unread at most {@link #STAGES} lower prices, by time since the last read
+     * @param unread at most {@link #MAX_STAGES} lower prices, by time since the last read
      */
-    public record Watched(long from, Money fee, List<Unread> unread) {
-        public static final int STAGES = 2;
-        static final Watched NOT = new Watched(0, Money.ZERO, List.of());
+    public record AutoTiering(long from, Money fee, List<IdleTier> unread) {
+        public static final int MAX_STAGES = 2;
+        static final AutoTiering DISABLED = new AutoTiering(0, Money.ZERO, List.of());
 
-        public Watched {
+        public AutoTiering {
             unread = List.copyOf(unread);
         }
     }
 
-    public record Unread(int days, Money price) {}
+    public record IdleTier(int days, Money price) {}
 
     /**
      * Sending bytes to the internet.
@@ -97,8 +97,8 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
      * @param free gigabytes a month
      * @param freeShare of the month's average stored bytes, which are free as well
      */
-    public record Download(double free, double freeShare, List<Step> steps) {
-        static final Download UNKNOWN = new Download(0, 0, List.of(new Step(Double.POSITIVE_INFINITY, Money.UNKNOWN)));
+    public record Download(double free, double freeShare, List<PriceTier> steps) {
+        static final Download UNKNOWN = new Download(0, 0, List.of(new PriceTier(Double.POSITIVE_INFINITY, Money.UNKNOWN)));
 
         public Download {
             steps = List.copyOf(steps);
@@ -110,10 +110,10 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
      *
      * @param small the number of {@linkplain #smallBelow small} objects
      * @param smallBytes their total size
-     * @param unread the bytes of the other objects that have reached the first, and the second, {@link Watched} stage
+     * @param unread the bytes of the other objects that have reached the first, and the second, {@link AutoTiering} stage
      */
-    public record Stock(double objects, double bytes, double small, double smallBytes, List<Double> unread) {
-        public Stock {
+    public record StoredUsage(double objects, double bytes, double small, double smallBytes, List<Double> unread) {
+        public StoredUsage {
             unread = List.copyOf(unread);
         }
     }
@@ -126,14 +126,14 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
                         .map(one -> new Restore(one.speed(), one.hours(), unpriced(one.retrieval()),
                                 unpriced(one.requests()), unpriced(one.copy()), one.rate()))
                         .toList(),
-                least, new Overhead(overhead.own(), overhead.index(), unpriced(overhead.indexPrice())),
-                new Watched(watched.from(), unpriced(watched.fee()),
-                        watched.unread().stream().map(one -> new Unread(one.days(), unpriced(one.price()))).toList()),
+                minimums, new Overhead(overhead.own(), overhead.index(), unpriced(overhead.indexPrice())),
+                new AutoTiering(autoTiering.from(), unpriced(autoTiering.fee()),
+                        autoTiering.unread().stream().map(one -> new IdleTier(one.days(), unpriced(one.price()))).toList()),
                 new Download(download.free(), download.freeShare(), unpriced(download.steps())));
     }
 
-    private static List<Step> unpriced(List<Step> steps) {
-        return steps.stream().map(step -> new Step(step.upTo(), unpriced(step.price()))).toList();
+    private static List<PriceTier> unpriced(List<PriceTier> steps) {
+        return steps.stream().map(step -> new PriceTier(step.upTo(), unpriced(step.price()))).toList();
     }
 
     private static Money unpriced(Money price) {
@@ -142,15 +142,15 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
 
     /** Objects under this size are paid in another way than the rest. */
     public long smallBelow() {
-        return Math.max(least.size(), watched.from());
+        return Math.max(minimums.size(), autoTiering.from());
     }
 
     /** Returns a tariff for local disks, whose only cost is a monthly price per TiB. */
     public static Tariff disks(double tebibyte, String currency) {
-        return new Tariff(new Place("here", "here", "disks"), new Book("here", currency, "what a TiB costs here", "",
-                1L << 40, Duration.ZERO), List.of(new Step(Double.POSITIVE_INFINITY, Money.of(tebibyte))), Money.ZERO,
-                Money.ZERO, Money.ZERO, Money.ZERO, List.of(), new Least(0, 0), Overhead.NONE, Watched.NOT,
-                new Download(0, 0, List.of(new Step(Double.POSITIVE_INFINITY, Money.ZERO))));
+        return new Tariff(new TariffId("here", "here", "disks"), new Book("here", currency, "what a TiB costs here", "",
+                1L << 40, Duration.ZERO), List.of(new PriceTier(Double.POSITIVE_INFINITY, Money.of(tebibyte))), Money.ZERO,
+                Money.ZERO, Money.ZERO, Money.ZERO, List.of(), new Minimums(0, 0), Overhead.NONE, AutoTiering.DISABLED,
+                new Download(0, 0, List.of(new PriceTier(Double.POSITIVE_INFINITY, Money.ZERO))));
     }
 
     public double gigabytes(double bytes) {
@@ -158,8 +158,8 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
     }
 
     /** Bytes that are paid at the price of the class. */
-    public double billed(Stock stock) {
-        double missing = least.size() == 0 ? 0 : stock.small() * least.size() - stock.smallBytes();
+    public double billedBytes(StoredUsage stock) {
+        double missing = minimums.size() == 0 ? 0 : stock.small() * minimums.size() - stock.smallBytes();
         return stock.bytes() + missing + stock.objects() * overhead.own();
     }
 
@@ -168,21 +168,21 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
      *
      * @param already bytes that are stored in the class besides them, and make the next ones cheaper
      */
-    public Money storage(Stock stock, double already, Duration time) {
+    public Money storageCost(StoredUsage stock, double already, Duration time) {
         double months = book.month().isZero() ? 1 : (double) time.toMillis() / book.month().toMillis();
-        double unread = watched.unread().isEmpty() ? 0 : stock.unread().getFirst();
-        Money kept = stepped(storage, gigabytes(already), gigabytes(billed(stock) - unread)).plus(unread(stock));
+        double unread = autoTiering.unread().isEmpty() ? 0 : stock.unread().getFirst();
+        Money kept = tieredCost(storage, gigabytes(already), gigabytes(billedBytes(stock) - unread)).plus(unread(stock));
         Money index = overhead.indexPrice().times(gigabytes(stock.objects() * overhead.index()));
-        Money fee = watched.fee().times((stock.objects() - stock.small()) / THOUSAND);
+        Money fee = autoTiering.fee().times((stock.objects() - stock.small()) / THOUSAND);
         return kept.plus(index).plus(fee).times(months);
     }
 
     /** Prices the bytes in the automatic tiers, to which volume discounts do not apply. */
-    private Money unread(Stock stock) {
+    private Money unread(StoredUsage stock) {
         Money sum = Money.ZERO;
-        for (int stage = 0; stage < watched.unread().size(); stage++) {
-            double longer = stage + 1 < watched.unread().size() ? stock.unread().get(stage + 1) : 0;
-            sum = sum.plus(watched.unread().get(stage).price().times(gigabytes(stock.unread().get(stage) - longer)));
+        for (int stage = 0; stage < autoTiering.unread().size(); stage++) {
+            double longer = stage + 1 < autoTiering.unread().size() ? stock.unread().get(stage + 1) : 0;
+            sum = sum.plus(autoTiering.unread().get(stage).price().times(gigabytes(stock.unread().get(stage) - longer)));
         }
         return sum;
     }
@@ -192,21 +192,21 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
      *
      * @param share the fraction of objects and bytes read in the month
      */
-    public Money reading(Stock stock, double share) {
-        return fetching(stock.objects() * share, stock.bytes() * share)
-                .plus(egress(stock.bytes() * share, stock.bytes()));
+    public Money readCost(StoredUsage stock, double share) {
+        return inRegionReadCost(stock.objects() * share, stock.bytes() * share)
+                .plus(egressCost(stock.bytes() * share, stock.bytes()));
     }
 
     /**
      * Returns the cost of sending {@code bytes} to the internet in a month in which {@code stored} bytes are stored.
      */
-    public Money egress(double bytes, double stored) {
-        return stepped(download.steps(), 0,
+    public Money egressCost(double bytes, double stored) {
+        return tieredCost(download.steps(), 0,
                 Math.max(0, gigabytes(bytes) - download.free() - gigabytes(stored) * download.freeShare()));
     }
 
     /** What it costs to read objects without sending them out of the provider's region. */
-    public Money fetching(double objects, double bytes) {
+    public Money inRegionReadCost(double objects, double bytes) {
         Money request = restores.isEmpty() ? get : get.plus(restores.getFirst().requests());
         Money gigabyte = restores.isEmpty() ? retrieval : retrieval.plus(restores.getFirst().perGigabyte());
         return request.times(objects / THOUSAND).plus(gigabyte.times(gigabytes(bytes)));
@@ -218,36 +218,36 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
      * @param hours the provider's stated time until archived objects are readable
      * @param early the maximum early deletion fee
      */
-    public record Recall(Money cost, int hours, Money early) {}
+    public record RecallEstimate(Money cost, int hours, Money early) {}
 
     /**
      * Estimates a recall, restoring archived objects at the given speed.
      *
      * @param remoteObjects the number of remote objects, each of which is restored once
      */
-    public Recall recalling(double objects, double remoteObjects, double bytes, String speed) {
+    public RecallEstimate estimateRecall(double objects, double remoteObjects, double bytes, String speed) {
         double gigabytes = gigabytes(bytes);
         Money cost = get.times(objects / THOUSAND).plus(retrieval.times(gigabytes))
-                .plus(stepped(download.steps(), 0, Math.max(0, gigabytes - download.free())));
+                .plus(tieredCost(download.steps(), 0, Math.max(0, gigabytes - download.free())));
         if (restores.isEmpty()) {
-            return new Recall(cost, 0, early(bytes));
+            return new RecallEstimate(cost, 0, earlyDeletionFee(bytes));
         }
         Restore restore = restores.stream().filter(one -> one.speed().equals(speed)).findFirst()
                 .orElse(restores.getLast());
-        return new Recall(cost.plus(restore.requests().times(remoteObjects / THOUSAND))
-                .plus(restore.perGigabyte().times(gigabytes)), restore.hoursFor(gigabytes), early(bytes));
+        return new RecallEstimate(cost.plus(restore.requests().times(remoteObjects / THOUSAND))
+                .plus(restore.perGigabyte().times(gigabytes)), restore.hoursFor(gigabytes), earlyDeletionFee(bytes));
     }
 
     /** Returns the maximum fee for deleting these bytes before the minimum storage duration. */
-    public Money early(double bytes) {
-        return least.days() == 0
+    public Money earlyDeletionFee(double bytes) {
+        return minimums.days() == 0
                 ? Money.ZERO
-                : storage.getFirst().price().times(gigabytes(bytes) * least.days() / 30);
+                : storage.getFirst().price().times(gigabytes(bytes) * minimums.days() / 30);
     }
 
     /** The most that it costs to read one object of this size and send it home, when no free gigabytes are left. */
-    public Money readingOne(long size) {
-        return fetching(1, (double) size).plus(download.steps().getFirst().price().times(gigabytes((double) size)));
+    public Money singleReadCost(long size) {
+        return inRegionReadCost(1, (double) size).plus(download.steps().getFirst().price().times(gigabytes((double) size)));
     }
 
     /**
@@ -260,13 +260,13 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
      * @param grace how long the old pack stays after a rewrite
      */
     public boolean rewritePays(long bytes, double alive, Duration age, Duration left, Duration grace) {
-        double owed = Math.max(0, least.days() - days(age));
+        double owed = Math.max(0, minimums.days() - days(age));
         // The last price tier is used, so that a free allowance does not distort the result.
         Money day = storage.getLast().price().times(gigabytes((double) bytes) / 30);
         Money keep = day.times(Math.max(days(left), owed));
         // Where downloads are free in proportion to what is stored, each byte may be read once.
-        Money read = download.freeShare() >= 1 ? fetching(1, (double) bytes) : readingOne(bytes);
-        Money rewrite = read.plus(uploads(1, 0)).plus(questions(2)).plus(day.times(Math.max(days(grace), owed)))
+        Money read = download.freeShare() >= 1 ? inRegionReadCost(1, (double) bytes) : singleReadCost(bytes);
+        Money rewrite = read.plus(uploadCost(1, 0)).plus(getRequestCost(2)).plus(day.times(Math.max(days(grace), owed)))
                 .plus(day.times(alive * days(left)));
         return keep.complete() && rewrite.complete() && rewrite.amount() < keep.amount();
     }
@@ -276,22 +276,22 @@ public record Tariff(Place place, Book book, List<Step> storage, Money put, Mone
     }
 
     /** Whether both tariffs have the same provider and region, so that transfers between them need no egress. */
-    public boolean isBeside(Tariff other) {
+    public boolean isSameRegion(Tariff other) {
         return place.provider().equals(other.place.provider()) && place.region().equals(other.place.region());
     }
 
-    public Money uploads(double puts, double parts) {
+    public Money uploadCost(double puts, double parts) {
         return put.times(puts / THOUSAND).plus(part.times(parts / THOUSAND));
     }
 
-    public Money questions(double questions) {
-        return get.times(questions / THOUSAND);
+    public Money getRequestCost(double requests) {
+        return get.times(requests / THOUSAND);
     }
 
-    private static Money stepped(List<Step> steps, double already, double more) {
+    private static Money tieredCost(List<PriceTier> steps, double already, double more) {
         Money sum = Money.ZERO;
         double from = already;
-        for (Step step : steps) {
+        for (PriceTier step : steps) {
             double here = Math.max(0, Math.min(step.upTo(), already + more) - from);
             sum = sum.plus(step.price().times(here));
             from = Math.max(from, Math.min(step.upTo(), already + more));

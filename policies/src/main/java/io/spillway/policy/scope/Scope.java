@@ -6,9 +6,9 @@ import java.util.Optional;
 /**
  * The containers that a policy applies to.
  *
- * @param beside whether it is a capacity policy for all accounts, which stands beside the containers' own policies
+ * @param capacityOverlay whether it is a capacity policy for all accounts, which stands beside the containers' own policies
  */
-public record Scope(String account, List<Glob> containers, boolean beside) {
+public record Scope(String account, List<Glob> containers, boolean capacityOverlay) {
     public static final String ANY_ACCOUNT = "*";
     /**
      * All containers of a namespace. A policy cannot declare this scope; it is the fallback for one whose scope is
@@ -25,12 +25,12 @@ public record Scope(String account, List<Glob> containers, boolean beside) {
     }
 
     public boolean covers(String otherAccount, String container) {
-        return concerns(otherAccount) && containers.stream().anyMatch(glob -> glob.matches(container));
+        return coversAccount(otherAccount) && containers.stream().anyMatch(glob -> glob.matches(container));
     }
 
     /** The first pair of globs that some container's name would match both; empty when no container can be in both scopes. */
     public Optional<Overlap> overlapWith(Scope other) {
-        if (beside != other.beside || !concerns(other.account) && !other.concerns(account)) {
+        if (capacityOverlay != other.capacityOverlay || !coversAccount(other.account) && !other.coversAccount(account)) {
             return Optional.empty();
         }
         return containers.stream().flatMap(mine -> other.containers.stream().filter(mine::overlaps).map(
@@ -38,12 +38,12 @@ public record Scope(String account, List<Glob> containers, boolean beside) {
     }
 
     /** The first of these patterns that may match a container which the other scope does not cover. */
-    public Optional<Glob> outside(Scope other) {
-        return containers.stream().filter(mine -> !other.concerns(account)
+    public Optional<Glob> firstUncoveredGlob(Scope other) {
+        return containers.stream().filter(mine -> !other.coversAccount(account)
                 || other.containers.stream().noneMatch(theirs -> theirs.includes(mine))).findFirst();
     }
 
-    public boolean concerns(String other) {
+    public boolean coversAccount(String other) {
         return account.equals(other) || account.equals(QualifiedName.prefix(other) + ANY_ACCOUNT);
     }
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.policy.Policy;
-import io.spillway.policy.Pressure;
+import io.spillway.policy.CapacityTrigger;
 import io.spillway.policy.Rule;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.Place;
@@ -26,38 +26,38 @@ import org.jspecify.annotations.Nullable;
 /**
  * The inputs of a policy test case, under {@code given}.
  *
- * @param pressed the capacity rules whose high watermark the given pool level has crossed
+ * @param activeCapacityRules the capacity rules whose high watermark the given pool level has crossed
  */
-record Given(Facts facts, Set<String> pressed) {
+record Given(Facts facts, Set<String> activeCapacityRules) {
     private static final Set<String> KEYS = Set.of("key", "size", "created", "read", "reads", "bucket", "tags",
             "versions", "replaced",
             "marker", "locked", "mtime", "metadata", "others", "pool");
-    private static final String READS = "write the times of the reads, as in \"reads: [2026-01-05, 2026-01-06T08:00:00Z]\"";
-    private static final String OTHERS = "write the other objects of its folders, as in"
+    private static final String READS_REMEDY = "write the times of the reads, as in \"reads: [2026-01-05, 2026-01-06T08:00:00Z]\"";
+    private static final String OTHERS_REMEDY = "write the other objects of its folders, as in"
             + " \"others: [{ key: apollo/b.mov, size: 1GiB, created: 2026-01-01, read: 2026-02-01 }]\"";
-    private static final String POOL = "write \"pool: { used: 0.9 }\", \"pool: { used: 90% }\" or \"pool: { free: 100GiB }\"";
+    private static final String POOL_REMEDY = "write \"pool: { used: 0.9 }\", \"pool: { used: 90% }\" or \"pool: { free: 100GiB }\"";
 
     static Optional<Given> read(Yaml node, Policy policy, Problems problems) {
         return Fields.of("\"given\"", node, KEYS, Set.of(), problems).map(given -> {
             Facts facts = facts(given, PolicyCases.text(given, "bucket").orElse(null), policy, problems);
             List<Facts> objects = new ArrayList<>(facts.place().equals(Place.CURRENT) ? List.of(facts) : List.of());
-            for (Yaml item : list(given, "others", OTHERS)) {
+            for (Yaml item : list(given, "others", OTHERS_REMEDY)) {
                 Fields.of("another object", item, Set.of("key", "size", "created", "read"), Set.of(), problems)
-                        .filter(other -> other.required("key", OTHERS).isPresent()
-                                && other.required("created", OTHERS).isPresent())
+                        .filter(other -> other.required("key", OTHERS_REMEDY).isPresent()
+                                && other.required("created", OTHERS_REMEDY).isPresent())
                         .ifPresent(other -> objects.add(facts(other, facts.container(), policy, problems)));
             }
             var folders = new FolderTotals(policy.folderDepths());
             objects.forEach(folders::add);
             return new Given(folders.addTo(facts), given.optional("pool")
                     .flatMap(pool -> Fields.of("\"pool\"", pool, Set.of("used", "free"), Set.of(), problems))
-                    .map(pool -> pressed(pool, policy, problems)).orElse(Set.of()));
+                    .map(pool -> findActiveCapacityRules(pool, policy, problems)).orElse(Set.of()));
         });
     }
 
     private static Facts facts(Fields given, @Nullable String bucket, Policy policy, Problems problems) {
-        List<Instant> reads = list(given, "reads", READS).stream()
-                .flatMap(item -> given.text("a read", item, READS).flatMap(given::instant).stream())
+        List<Instant> reads = list(given, "reads", READS_REMEDY).stream()
+                .flatMap(item -> given.text("a read", item, READS_REMEDY).flatMap(given::instant).stream())
                 .sorted(Comparator.reverseOrder()).toList();
         Facts facts = new Facts(policy.applies().account(), bucket,
                 PolicyCases.text(given, "key").orElse(null), given.has("size") ? size(given) : null,
@@ -79,33 +79,33 @@ record Given(Facts facts, Set<String> pressed) {
                 : given.requiredList(key, remedy)).orElse(List.of());
     }
 
-    private static Set<String> pressed(Fields pool, Policy policy, Problems problems) {
-        Map<Pressure.Fact, Double> levels = new EnumMap<>(Pressure.Fact.class);
-        pool.optionalText("used", POOL).ifPresent(used -> {
+    private static Set<String> findActiveCapacityRules(Fields pool, Policy policy, Problems problems) {
+        Map<CapacityTrigger.Fact, Double> levels = new EnumMap<>(CapacityTrigger.Fact.class);
+        pool.optionalText("used", POOL_REMEDY).ifPresent(used -> {
             String text = used.text();
             if (text.matches("0([.][0-9]{1,9})?|1([.]0+)?|([0-9]{1,2}([.][0-9]{1,9})?|100) ?%")) {
-                levels.put(Pressure.Fact.USED, Double.parseDouble(text.replaceFirst(" ?%", "e-2")));
+                levels.put(CapacityTrigger.Fact.USED, Double.parseDouble(text.replaceFirst(" ?%", "e-2")));
             } else {
-                problems.add(used.at(), "\"" + text + "\" is neither a fraction from 0 to 1 nor a percentage", POOL);
+                problems.add(used.at(), "\"" + text + "\" is neither a fraction from 0 to 1 nor a percentage", POOL_REMEDY);
             }
         });
         if (pool.has("free")) {
-            pool.size("free").ifPresent(free -> levels.put(Pressure.Fact.FREE, (double) free));
+            pool.size("free").ifPresent(free -> levels.put(CapacityTrigger.Fact.FREE, (double) free));
         }
-        Set<String> pressed = new HashSet<>();
+        Set<String> activeCapacityRules = new HashSet<>();
         for (Rule rule : policy.rules()) {
-            if (rule.pressure() instanceof Pressure(Pressure.Mark from, _, _)) {
+            if (rule.pressure() instanceof CapacityTrigger(CapacityTrigger.Watermark from, _, _)) {
                 Double level = levels.get(from.fact());
                 if (!pool.has(from.fact().name().toLowerCase(Locale.ROOT))) {
                     problems.add(pool.at(),
                             "rule \"" + rule.name() + "\" compares " + from.fact().written() + ", which is not given",
-                            POOL);
+                            POOL_REMEDY);
                 } else if (level != null && from.relation().holds(Double.compare(level, from.value()))) {
-                    pressed.add(rule.name());
+                    activeCapacityRules.add(rule.name());
                 }
             }
         }
-        return pressed;
+        return activeCapacityRules;
     }
 
     /** A case that says nothing of versions is about a current one. */

@@ -52,18 +52,18 @@ public final class PolicyCases {
      * @param line where it begins
      * @param rule that decides; {@value #NONE} if none should
      * @param due when the next rule moves the object, to the second, or {@code day} alone
-     * @param pressed the capacity rules that are active at the given pool level
+     * @param activeCapacityRules the capacity rules that are active at the given pool level
      * @param retained until when rules lock the object: a day, an instant or {@value #NONE}
      */
     private record Case(int line, String name, Facts given, Instant at, Optional<String> rule, Optional<String> action,
-            Optional<Instant> due, boolean day, Set<String> pressed, Optional<String> retained) {}
+            Optional<Instant> due, boolean day, Set<String> activeCapacityRules, Optional<String> retained) {}
 
     /** The result of parsing a file of test cases. */
-    public sealed interface Read {
-        record Accepted(PolicyCases cases) implements Read {}
+    public sealed interface ParseResult {
+        record Accepted(PolicyCases cases) implements ParseResult {}
 
         /** The file is invalid. It has at least one problem, and they are in text order. */
-        record Rejected(List<Problem> problems) implements Read {
+        record Rejected(List<Problem> problems) implements ParseResult {
             public Rejected {
                 problems = List.copyOf(problems);
             }
@@ -102,7 +102,7 @@ public final class PolicyCases {
     }
 
     /** Reads the text of a file with cases for this policy. */
-    public static Read read(String text, Policy policy) {
+    public static ParseResult read(String text, Policy policy) {
         Problems problems = new Problems();
         try {
             List<Case> cases = new ArrayList<>();
@@ -115,18 +115,18 @@ public final class PolicyCases {
                                         + name.text() + "\", and this is \"" + policy.name() + "\"",
                                         "take the file of this policy, or correct the name"));
                         fields.requiredList("cases", EXAMPLE).orElse(List.of()).forEach(
-                                item -> one(item, policy, problems).ifPresent(cases::add));
+                                item -> readCase(item, policy, problems).ifPresent(cases::add));
                     });
             if (problems.isEmpty()) {
-                return new Read.Accepted(new PolicyCases(cases));
+                return new ParseResult.Accepted(new PolicyCases(cases));
             }
         } catch (MalformedYamlException e) {
             problems.add(e.position(), String.valueOf(e.getMessage()), e.remedy());
         }
-        return new Read.Rejected(problems.inOrder(text));
+        return new ParseResult.Rejected(problems.inOrder(text));
     }
 
-    private static Optional<Case> one(Yaml item, Policy policy, Problems problems) {
+    private static Optional<Case> readCase(Yaml item, Policy policy, Problems problems) {
         return Fields.of("a case", item, Set.of("name", "given", "at", "expect"), Set.of(), problems)
                 .flatMap(fields -> {
                     Optional<String> name = fields.requiredText("name", "give the case a name").map(Yaml.Scalar::text);
@@ -150,7 +150,7 @@ public final class PolicyCases {
                                     text(wanted,
                                             "action"),
                                     wanted.has("due") ? wanted.instant("due") : Optional.empty(),
-                                    text(wanted, "due").filter(due -> !due.contains("T")).isPresent(), facts.pressed(),
+                                    text(wanted, "due").filter(due -> !due.contains("T")).isPresent(), facts.activeCapacityRules(),
                                     retained(wanted))))));
                 });
     }
@@ -169,13 +169,13 @@ public final class PolicyCases {
     public Result run(Policy policy) {
         List<Outcome> outcomes = new ArrayList<>();
         List<String> undecided = new ArrayList<>(policy.rules().stream().filter(rule -> rule.pressure() == null
-                || cases.stream().anyMatch(one -> !one.pressed().isEmpty())).map(
+                || cases.stream().anyMatch(one -> !one.activeCapacityRules().isEmpty())).map(
                         Rule::name)
                 .toList());
         int rules = undecided.size();
         for (Case one : cases) {
             Policy governing = governs(policy, one.given())
-                    ? policy.pressed(one.pressed())
+                    ? policy.withActiveCapacityRules(one.activeCapacityRules())
                     : policy.narrowed(policy.rules().stream().collect(
                             Collectors.toMap(Rule::name, _ -> Predicate.never())));
             Verdict verdict = Evaluator.evaluate(new PolicyVersion(governing, 1), one.given(), one.at());
@@ -192,7 +192,7 @@ public final class PolicyCases {
         for (Rule rule : policy.rules()) {
             for (Leaf leaf : rule.when().leaves().distinct().toList()) {
                 all++;
-                one(leaf).ifPresent(always -> parts.add("rule \"" + rule.name() + "\": " + Explanation.of(leaf,
+                constantValue(leaf).ifPresent(always -> parts.add("rule \"" + rule.name() + "\": " + Explanation.of(leaf,
                         new Facts(null, null, null, null, null, null, null), Instant.EPOCH).text().replace(
                                 " (it is not known)", "")
                         .replace(" (it is 0)", "")
@@ -208,7 +208,7 @@ public final class PolicyCases {
     }
 
     /** The one value that a part has in all cases; empty if it was seen both true and false. */
-    private Optional<String> one(Leaf leaf) {
+    private Optional<String> constantValue(Leaf leaf) {
         List<Truth> seen = cases.stream().map(one -> leaf.accept(new MemoryEvaluation(one.given(), one.at())))
                 .distinct()
                 .toList();
@@ -251,9 +251,9 @@ public final class PolicyCases {
         if (one.rule().filter(expected -> !expected.equals(rule)).isPresent()) {
             return Optional.of("expected rule \"" + one.rule().get() + "\", and " + (rule.equals(NONE)
                     ? "no rule matches"
-                    : "rule \"" + rule + "\" decides") + reasons(policy, one));
+                    : "rule \"" + rule + "\" decides") + explainExpectedRule(policy, one));
         }
-        if (one.action().map(PolicyCases::inOrder)
+        if (one.action().map(PolicyCases::normalisePairs)
                 .filter(expected -> !action.equals(expected) && !action.startsWith(expected + " ") && !action
                         .startsWith(expected + ","))
                 .isPresent()) {
@@ -271,14 +271,14 @@ public final class PolicyCases {
     }
 
     /** Sorts the names in each pair of targets, as actions print them. */
-    private static String inOrder(String action) {
+    private static String normalisePairs(String action) {
         return PAIR.matcher(action).replaceAll(pair -> pair.group(1).compareTo(pair.group(2)) <= 0
                 ? pair.group()
                 : pair.group(2) + "+" + pair.group(1));
     }
 
     /** Why the expected rule did not decide. */
-    private static String reasons(Policy policy, Case one) {
+    private static String explainExpectedRule(Policy policy, Case one) {
         return policy.rules().stream().filter(rule -> one.rule().filter(rule.name()::equals).isPresent()).map(
                 rule -> "\n" + Explanation.of(rule, one.given(), one.at()).render().stripTrailing()).findFirst().orElse(
                         "");

@@ -46,26 +46,26 @@ public final class Fields {
      *
      * @param what how to call the mapping in a problem
      * @param known the keys of this version
-     * @param later the keys of later versions
+     * @param reserved the keys of later versions
      */
-    public static Optional<Fields> of(String what, Yaml node, Set<String> known, Set<String> later, Problems problems) {
+    public static Optional<Fields> of(String what, Yaml node, Set<String> known, Set<String> reserved, Problems problems) {
         if (!(node instanceof Yaml.Mapping mapping)) {
             problems.add(node.at(), what + " has to be a mapping, this is " + node.kind(), "write \"key: value\" with "
                     + known.stream().sorted().collect(Collectors.joining(", ")));
             return Optional.empty();
         }
         Fields fields = new Fields(what, mapping, problems);
-        fields.refuseOthers(known, later);
+        fields.rejectUnknownKeys(known, reserved);
         return Optional.of(fields);
     }
 
-    private void refuseOthers(Set<String> known, Set<String> later) {
+    private void rejectUnknownKeys(Set<String> known, Set<String> reserved) {
         entries.values().stream().filter(entry -> !known.contains(entry.key())).forEach(entry -> {
-            if (later.contains(entry.key())) {
+            if (reserved.contains(entry.key())) {
                 problems.add(entry.at(), "\"" + entry.key() + "\" is not in this version of Spillway",
                         "leave it out; the policy guide lists what this version knows");
             } else {
-                problems.add(entry.at(), "unknown key \"" + entry.key() + "\" in " + what, Suggestion.among(entry.key(),
+                problems.add(entry.at(), "unknown key \"" + entry.key() + "\" in " + what, Suggestion.remedyFor(entry.key(),
                         known));
             }
         });
@@ -119,7 +119,7 @@ public final class Fields {
     /** A required number of bytes. */
     public Optional<Long> size(String key) {
         return requiredText(key, SIZE_REMEDY).flatMap(written -> {
-            Optional<Long> size = bytes(written.text());
+            Optional<Long> size = parseBytes(written.text());
             if (size.isEmpty()) {
                 problems.add(written.at(), "\"" + written.text() + "\" is not a size", SIZE_REMEDY);
             }
@@ -128,7 +128,7 @@ public final class Fields {
     }
 
     /** The number of bytes that a text such as {@code 128 KiB} says. */
-    public static Optional<Long> bytes(String text) {
+    public static Optional<Long> parseBytes(String text) {
         Matcher size = SIZE.matcher(text);
         return size.matches()
                 ? Optional.ofNullable(UNITS.get(size.group(2))).filter(unit -> Long.parseLong(size.group(1)) <= Long.MAX_VALUE / unit)

@@ -9,12 +9,12 @@ import io.spillway.policy.yaml.Yaml.Position;
 /** The problems found so far in one text. */
 public final class Problems {
     /** More problems would not be read, and a hostile text could have millions. */
-    private static final int MOST = 100;
+    private static final int MAX_PROBLEMS = 100;
 
     private final List<Problem> found = new ArrayList<>();
 
     public void add(Position at, String message, String remedy) {
-        if (found.size() < MOST) {
+        if (found.size() < MAX_PROBLEMS) {
             found.add(new Problem(at.line(), at.column(), message, remedy));
         }
     }
@@ -29,6 +29,6 @@ public final class Problems {
 
     /** Returns the problems like {@link #inOrder()}, each noting any look-alike character in its line of the text. */
     public List<Problem> inOrder(String text) {
-        return inOrder().stream().map(problem -> OddCharacters.blamed(problem, text)).toList();
+        return inOrder().stream().map(problem -> LookalikeCharacters.annotate(problem, text)).toList();
     }
 }

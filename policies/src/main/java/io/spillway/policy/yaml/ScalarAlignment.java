@@ -24,7 +24,7 @@ final class ScalarAlignment {
         int[] characters = value.codePoints().toArray();
         int[] offsets = new int[characters.length + 1];
         for (int i = 0; i < characters.length; i++) {
-            offsets[i] = walk.take(characters[i]);
+            offsets[i] = walk.consume(characters[i]);
         }
         offsets[characters.length] = characters.length == 0 ? start : walk.endAfter(offsets, characters);
         return offsets;
@@ -44,7 +44,7 @@ final class ScalarAlignment {
         };
     }
 
-    private int take(int character) {
+    private int consume(int character) {
         if (!isWhite(character)) {
             skipWhite();
         }

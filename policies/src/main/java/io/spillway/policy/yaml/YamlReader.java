@@ -96,7 +96,7 @@ public final class YamlReader {
                     new Position(1, 1));
             // The parser stumbles in the line of such a character or in one of the next two.
             Optional<Problem> odd = IntStream.of(0, 1, 2).map(back -> place.line() - back).filter(line -> line > 0)
-                    .mapToObj(line -> OddCharacters.in(text, line)).flatMap(Optional::stream).findFirst();
+                    .mapToObj(line -> LookalikeCharacters.findInLine(text, line)).flatMap(Optional::stream).findFirst();
             if (odd.isPresent()) {
                 throw new MalformedYamlException(new Position(odd.get().line(), odd.get().column()),
                         "not valid YAML: the line has " + odd.get().message(), odd.get().remedy());

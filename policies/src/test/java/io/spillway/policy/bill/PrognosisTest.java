@@ -17,7 +17,7 @@ import io.spillway.policy.fact.Facts;
 import io.spillway.policy.forecast.Conditions;
 import io.spillway.policy.forecast.Conditions.Link;
 import io.spillway.policy.forecast.Version;
-import io.spillway.policy.price.Place;
+import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
@@ -46,12 +46,12 @@ class PrognosisTest {
         Policy policy = ((CheckResult.Accepted) new PolicyChecker().check(
                 "apiVersion: spillway/v1\npolicy: p\napplies: { containers: ['*'] }\n" + body, Set.of("cold")))
                 .policy();
-        Terms terms = new Terms(NOW,
-                Map.of("cold", PriceBooks.ours().find(new Place("aws", "us-east-1", "STANDARD")).orElseThrow()),
-                Map.of(), Optional.empty(), Map.of(), 0, new Terms.Growth.None(), Optional.empty(),
-                RemoteLayout.single(Long.MAX_VALUE, 1), 0);
+        BillingTerms terms = new BillingTerms(NOW,
+                Map.of("cold", PriceBooks.builtIn().find(new TariffId("aws", "us-east-1", "STANDARD")).orElseThrow()),
+                Map.of(), Optional.empty(), Map.of(), 0, new BillingTerms.Growth.None(), Optional.empty(),
+                RemoteLayout.unpacked(Long.MAX_VALUE, 1), 0);
         var simulation = new Simulation(policy,
-                terms.under(new Conditions(Optional.empty(), Map.of(), _ -> link, upkeep)));
+                terms.withConditions(new Conditions(Optional.empty(), Map.of(), _ -> link, upkeep)));
         Facts facts = Facts.of("default", "raw", "a").withSize(1024 * GIB / objects)
                 .withCreated(NOW.minus(Duration.ofDays(100))).withLockedUntil(lockedUntil);
         for (int i = 0; i < objects; i++) {

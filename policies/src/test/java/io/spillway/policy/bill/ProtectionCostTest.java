@@ -12,7 +12,7 @@ import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.price.Money;
-import io.spillway.policy.price.Place;
+import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
 import org.assertj.core.data.Offset;
@@ -32,10 +32,10 @@ class ProtectionCostTest {
         Policy policy = ((CheckResult.Accepted) new PolicyChecker().check(
                 "apiVersion: spillway/v1\npolicy: p\napplies: { containers: ['*'] }\n" + body, Set.of("warm", "deep")))
                 .policy();
-        Tariff tariff = PriceBooks.ours().find(new Place("aws", "us-east-1", storageClass)).orElseThrow();
-        var simulation = new Simulation(policy, new Terms(NOW, Map.of("warm", tariff, "deep", tariff), Map.of(),
-                Optional.of(Tariff.disks(10, "USD")), Map.of(), 0, new Terms.Growth.None(), Optional.empty(),
-                RemoteLayout.single(Long.MAX_VALUE, 1), 0));
+        Tariff tariff = PriceBooks.builtIn().find(new TariffId("aws", "us-east-1", storageClass)).orElseThrow();
+        var simulation = new Simulation(policy, new BillingTerms(NOW, Map.of("warm", tariff, "deep", tariff), Map.of(),
+                Optional.of(Tariff.disks(10, "USD")), Map.of(), 0, new BillingTerms.Growth.None(), Optional.empty(),
+                RemoteLayout.unpacked(Long.MAX_VALUE, 1), 0));
         simulation.add(Facts.of("default", "raw", "a").withSize(1L << 30).withCreated(NOW.minus(Duration.ofDays(400))),
                 in, Optional.empty(), 1000);
         return Simulation.bill(List.of(simulation));

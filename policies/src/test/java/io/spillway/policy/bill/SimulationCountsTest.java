@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 import io.spillway.policy.TestPolicies;
-import io.spillway.policy.bill.Terms.Growth;
+import io.spillway.policy.bill.BillingTerms.Growth;
 import io.spillway.policy.fact.Facts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,8 +22,8 @@ class SimulationCountsTest {
 
     private static Simulation simulation(String... rules) {
         return new Simulation(TestPolicies.of(rules).policy(),
-                new Terms(NOW, Map.of(), Map.of(), Optional.empty(), Map.of(), 0,
-                        new Growth.AsLately(), Optional.empty(), RemoteLayout.single(Long.MAX_VALUE, 1), 0));
+                new BillingTerms(NOW, Map.of(), Map.of(), Optional.empty(), Map.of(), 0,
+                        new Growth.RecentTrend(), Optional.empty(), RemoteLayout.unpacked(Long.MAX_VALUE, 1), 0));
     }
 
     private static Facts written(int daysAgo, long size) {
@@ -41,8 +41,8 @@ class SimulationCountsTest {
 
         Bill bill = Simulation.bill(List.of(steady, bulk));
 
-        assertThat(bill.lately()).isEqualTo(in28Days);
-        assertThat(bill.weeks().stream().filter(week -> week.week() == 5).mapToLong(Bill.Week::expected).sum())
+        assertThat(bill.recentIngestBytes()).isEqualTo(in28Days);
+        assertThat(bill.weeks().stream().filter(week -> week.week() == 5).mapToLong(Bill.WeeklyMoves::expected).sum())
                 .isEqualTo(7 * daily);
     }
 

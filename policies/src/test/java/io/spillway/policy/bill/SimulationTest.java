@@ -9,10 +9,10 @@ import java.util.Optional;
 
 import io.spillway.policy.Policy;
 import io.spillway.policy.TestPolicies;
-import io.spillway.policy.bill.Terms.Growth;
+import io.spillway.policy.bill.BillingTerms.Growth;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.price.Money;
-import io.spillway.policy.price.Place;
+import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
 import org.assertj.core.data.Offset;
@@ -24,10 +24,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The examples and their sums were worked out by hand from the providers' price lists. */
 class SimulationTest {
-    private static final PriceBooks BOOKS = PriceBooks.ours();
+    private static final PriceBooks BOOKS = PriceBooks.builtIn();
     /** Ninety days after it, three whole months have passed. */
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
-    private static final RemoteLayout ALONE = RemoteLayout.single(Long.MAX_VALUE, 1);
+    private static final RemoteLayout ALONE = RemoteLayout.unpacked(Long.MAX_VALUE, 1);
     private static final RemoteLayout PACKS = new RemoteLayout(16 << 20, 4096, Long.MAX_VALUE, 1);
     private static final Policy ALL = TestPolicies.of("object.size > 0 => { tier: warm }").policy();
     private static final Offset<Double> CENT = Offset.offset(0.01);
@@ -57,12 +57,12 @@ class SimulationTest {
     /** As if there were no packs: 100,000 requests. */
     @Test
     void whereEachObjectHasItsOwnNameEachIsARequest() {
-        Terms terms = terms("aws", "us-east-1", "DEEP_ARCHIVE", PACKS.but(Map.of("warm", ALONE)));
+        BillingTerms terms = terms("aws", "us-east-1", "DEEP_ARCHIVE", PACKS.withOverrides(Map.of("warm", ALONE)));
         assertThat(bill(ALL, 100_000, 20 << 10, terms).total().once())
                 .isEqualTo(bill(ALL, 100_000, 20 << 10, terms("aws", "us-east-1", "DEEP_ARCHIVE", ALONE)).total()
                         .once())
                 .isNotEqualTo(bill(ALL, 100_000, 20 << 10, terms("aws", "us-east-1", "DEEP_ARCHIVE",
-                        PACKS.but(Map.of("another", ALONE)))).total().once());
+                        PACKS.withOverrides(Map.of("another", ALONE)))).total().once());
     }
 
     /** What is older than 399 days goes to the disks first, and out afterwards. */
@@ -71,7 +71,7 @@ class SimulationTest {
         Policy both = TestPolicies.of("object.age > days(430) => { tier: warm }",
                 "object.age > days(399) => { store: disks }").policy();
         Policy alone = TestPolicies.of("object.age > days(430) => { tier: warm }").policy();
-        Terms terms = terms("aws", "us-east-1", "STANDARD", ALONE);
+        BillingTerms terms = terms("aws", "us-east-1", "STANDARD", ALONE);
 
         Bill bill = bill(both, 1_000, 20 << 10, terms);
 
@@ -83,7 +83,7 @@ class SimulationTest {
     @Test
     void aPairIsSentEveryObjectTwice() {
         Policy both = TestPolicies.of("object.size > 0 => { tier: [warm, deep] }").policy();
-        Terms terms = terms("aws", "us-east-1", "STANDARD", ALONE);
+        BillingTerms terms = terms("aws", "us-east-1", "STANDARD", ALONE);
         assertThat(bill(ALL, 1_000, 20 << 10, terms).total().requests()).isEqualTo(1_000);
         assertThat(bill(both, 1_000, 20 << 10, terms).total().requests()).isEqualTo(2_000);
     }
@@ -91,8 +91,8 @@ class SimulationTest {
     /** 20,000 files of 100 MB take 1,862.65 GiB: 20 x 0.03 once, 6.71 a month; deleted after 60 days, paid for 90. */
     @Test
     void whatIsDeletedEarlyIsPaidForTheLeastTime() {
-        Terms terms = terms("aws", "us-east-1", "GLACIER", ALONE);
-        Bill bill = bill(ALL, 20_000, 100_000_000, new Terms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(),
+        BillingTerms terms = terms("aws", "us-east-1", "GLACIER", ALONE);
+        Bill bill = bill(ALL, 20_000, 100_000_000, new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(),
                 0, new Growth.None(), Optional.of(NOW.plus(Duration.ofDays(60))), ALONE, 0));
 
         assertBill(bill, 0.60, 6.71, 20.73);
@@ -105,8 +105,8 @@ class SimulationTest {
     /** (300 - 10) GB x 0.00695 for 30 days, and 365 days of it; of 90 GB read a month, up to 900 are free. */
     @Test
     void backblazeGivesTenGigabytesAndReadsUpToThreeTimesWhatIsStored() {
-        Terms terms = terms("b2", "us-west", "standard", ALONE);
-        Bill bill = bill(ALL, 3_000, 100_000_000, new Terms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(),
+        BillingTerms terms = terms("b2", "us-west", "standard", ALONE);
+        Bill bill = bill(ALL, 3_000, 100_000_000, new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(),
                 0.3, new Growth.None(), Optional.empty(), ALONE, 0));
 
         assertThat(bill.total().once()).isEqualTo(Money.ZERO);
@@ -116,15 +116,15 @@ class SimulationTest {
     /** 5 million objects of 60 KiB are billed as 128 KiB: 610.35 GiB x 0.0125 = 7.63 a month, and uploads cost 50. */
     @Test
     void smallObjectsInAClassForLargeOnesCostMoreThanInTheUsualClass() {
-        Terms terms = terms("aws", "us-east-1", "STANDARD_IA", ALONE);
+        BillingTerms terms = terms("aws", "us-east-1", "STANDARD_IA", ALONE);
         Tariff standard = tariff("aws", "us-east-1", "STANDARD");
-        Bill bill = bill(ALL, 50_000, 60 << 10, new Terms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(
+        Bill bill = bill(ALL, 50_000, 60 << 10, new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(
                 "warm", List.of(standard)), 0, new Growth.None(), Optional.empty(), ALONE, 0));
 
         assertBill(bill, 0.50, 0.0763, 1.4155);
         assertThat(bill.warnings()).anyMatch(trap -> trap.contains("50,000 objects are smaller than 128 KiB"));
         // With uploads at half the price, 103.96 against 141.55.
-        assertThat(bill(ALL, 500_000, 60 << 10, new Terms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(
+        assertThat(bill(ALL, 500_000, 60 << 10, new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(
                 "warm", List.of(standard)), 0, new Growth.None(), Optional.empty(), ALONE, 0)).warnings())
                 .anyMatch(trap -> trap.contains("STANDARD would cost $10 in the first year"));
     }
@@ -132,22 +132,22 @@ class SimulationTest {
     /** Below 128 KiB x 0.0125 / 0.023 = 69.6 KiB the class for rare reads never pays, whatever the time. */
     @Test
     void theSizeFromWhichAMovePaysIsWhereBothPricesMeet() {
-        long size = Worth.leastSize(tariff("aws", "us-east-1", "STANDARD_IA"), tariff("aws", "us-east-1", "STANDARD"),
+        long size = BreakEven.minSize(tariff("aws", "us-east-1", "STANDARD_IA"), tariff("aws", "us-east-1", "STANDARD"),
                 ALONE, 1_000_000).orElseThrow();
 
         assertThat(size / 1024.0).isCloseTo(69.6, Offset.offset(0.1));
-        assertThat(Worth.leastSize(tariff("aws", "us-east-1", "STANDARD"), tariff("aws", "us-east-1", "GLACIER_IR"),
+        assertThat(BreakEven.minSize(tariff("aws", "us-east-1", "STANDARD"), tariff("aws", "us-east-1", "GLACIER_IR"),
                 ALONE, 120)).isEmpty();
     }
 
     @Test
     void aMoveThatStaysDearerThanStayingNeverPays() {
-        Terms terms = terms("aws", "us-east-1", "STANDARD_IA", ALONE);
-        Terms beside = new Terms(NOW, terms.targets(), Map.of(), Optional.of(tariff("aws", "us-east-1", "STANDARD")),
+        BillingTerms terms = terms("aws", "us-east-1", "STANDARD_IA", ALONE);
+        BillingTerms beside = new BillingTerms(NOW, terms.targets(), Map.of(), Optional.of(tariff("aws", "us-east-1", "STANDARD")),
                 Map.of(), 0, new Growth.None(), Optional.empty(), ALONE, 0);
 
-        Bill.Sum small = bill(ALL, 1_000, 60 << 10, beside).total();
-        Bill.Sum large = bill(ALL, 1_000, 10 << 20, beside).total();
+        Bill.CostSummary small = bill(ALL, 1_000, 60 << 10, beside).total();
+        Bill.CostSummary large = bill(ALL, 1_000, 10 << 20, beside).total();
 
         assertThat(small.paysAfter()).isEmpty();
         assertThat(small.uselessObjects()).isEqualTo(1_000);
@@ -169,7 +169,7 @@ class SimulationTest {
 
         assertThat(bill.objects()).isEqualTo(3);
         assertThat(bill.total().objects()).isEqualTo(2);
-        assertThat(bill.weeks().stream().map(Bill.Week::week)).containsExactly(0, 2);
+        assertThat(bill.weeks().stream().map(Bill.WeeklyMoves::week)).containsExactly(0, 2);
         assertThat(bill.total().months().getFirst().amount()).isCloseTo(0.023 * (1 + 22 / 31.0), Offset.offset(1e-9));
         assertThat(bill.total().months().getLast().amount()).isCloseTo(0.046, Offset.offset(1e-9));
     }
@@ -183,7 +183,7 @@ class SimulationTest {
         Policy steps = TestPolicies
                 .of("object.age >= days(90) => { tier: deep }", "object.age >= days(0) => { tier: warm }")
                 .policy();
-        Terms terms = new Terms(NOW, Map.of("warm", tariff("aws", "us-east-1", "STANDARD"), "deep", tariff("aws",
+        BillingTerms terms = new BillingTerms(NOW, Map.of("warm", tariff("aws", "us-east-1", "STANDARD"), "deep", tariff("aws",
                 "us-east-1", "GLACIER_IR")), Map.of(), Optional.of(Tariff.disks(10.24, "USD")), Map.of(), 0,
                 new Growth.None(), Optional.empty(), ALONE, 0);
         Simulation simulation = new Simulation(steps, terms);
@@ -201,7 +201,7 @@ class SimulationTest {
     @Test
     void anObjectThatIsInATargetIsComparedWithItsPriceThere() {
         Policy move = TestPolicies.of("object.size > 0 => { tier: deep }").policy();
-        Terms terms = new Terms(NOW, Map.of("warm", tariff("aws", "us-east-1", "STANDARD"), "deep", tariff("aws",
+        BillingTerms terms = new BillingTerms(NOW, Map.of("warm", tariff("aws", "us-east-1", "STANDARD"), "deep", tariff("aws",
                 "us-east-1", "GLACIER_IR")), Map.of(), Optional.of(Tariff.disks(10.24, "USD")), Map.of(), 0,
                 new Growth.None(), Optional.empty(), ALONE, 0);
         Simulation simulation = new Simulation(move, terms);
@@ -229,7 +229,7 @@ class SimulationTest {
         Simulation simulation = new Simulation(home, terms("aws", "us-east-1", "GLACIER_IR", ALONE));
         simulation.add(facts(200L << 30, NOW.minus(Duration.ofDays(9))), Optional.of("warm"), Optional.empty());
 
-        Bill.Sum total = Simulation.bill(List.of(simulation)).total();
+        Bill.CostSummary total = Simulation.bill(List.of(simulation)).total();
 
         // 200 GB x 0.03, and of the way home the first 100 GB are free. It comes in 51,200 ranges.
         assertThat(total.once().amount()).isCloseTo(200 * 0.03 + 100 * 0.09 + 51.2 * 0.01, Offset.offset(0.001));
@@ -238,7 +238,7 @@ class SimulationTest {
 
     @Test
     void manyThreadsMakeTheSameBillAsOne() {
-        Terms terms = terms("aws", "us-east-1", "STANDARD_IA", ALONE);
+        BillingTerms terms = terms("aws", "us-east-1", "STANDARD_IA", ALONE);
         List<Simulation> parts = new ArrayList<>();
         for (int part = 0; part < 4; part++) {
             parts.add(filled(ALL, 250, 60 << 10, terms));
@@ -250,8 +250,8 @@ class SimulationTest {
 
     @Test
     void dataThatGrowsIsExpectedAndPaid() {
-        Terms terms = terms("aws", "us-east-1", "STANDARD", ALONE);
-        Terms growing = new Terms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(), 0, new Growth.Monthly(
+        BillingTerms terms = terms("aws", "us-east-1", "STANDARD", ALONE);
+        BillingTerms growing = new BillingTerms(NOW, terms.targets(), Map.of(), Optional.empty(), Map.of(), 0, new Growth.Monthly(
                 0.05), Optional.empty(), ALONE, 0);
 
         Bill bill = bill(ALL, 1_000, 1 << 30, growing);
@@ -264,7 +264,7 @@ class SimulationTest {
 
     @Test
     void aTargetWithoutPricesIsSaidAndNotTakenAsFree() {
-        Bill bill = bill(ALL, 10, 1 << 20, new Terms(NOW, Map.of(), Map.of(), Optional.empty(), Map.of(), 0,
+        Bill bill = bill(ALL, 10, 1 << 20, new BillingTerms(NOW, Map.of(), Map.of(), Optional.empty(), Map.of(), 0,
                 new Growth.None(), Optional.empty(), ALONE, 0));
 
         assertThat(bill.total().firstYear().complete()).isFalse();
@@ -281,11 +281,11 @@ class SimulationTest {
         assertThat(bill.total().firstYear().complete()).isTrue();
     }
 
-    private static Bill bill(Policy policy, int objects, long size, Terms terms) {
+    private static Bill bill(Policy policy, int objects, long size, BillingTerms terms) {
         return Simulation.bill(List.of(filled(policy, objects, size, terms)));
     }
 
-    private static Simulation filled(Policy policy, int objects, long size, Terms terms) {
+    private static Simulation filled(Policy policy, int objects, long size, BillingTerms terms) {
         Simulation simulation = new Simulation(policy, terms);
         for (int object = 0; object < objects; object++) {
             simulation.add(facts(size, NOW.minus(Duration.ofDays(400))), Optional.empty(), Optional.empty());
@@ -297,12 +297,12 @@ class SimulationTest {
         return Facts.of("media", "raw", "a.mov").withSize(size).withCreated(created);
     }
 
-    private static Terms terms(String provider, String region, String storageClass, RemoteLayout layout) {
-        return new Terms(NOW, Map.of("warm", tariff(provider, region, storageClass)), Map.of(), Optional.empty(), Map
+    private static BillingTerms terms(String provider, String region, String storageClass, RemoteLayout layout) {
+        return new BillingTerms(NOW, Map.of("warm", tariff(provider, region, storageClass)), Map.of(), Optional.empty(), Map
                 .of(), 0, new Growth.None(), Optional.empty(), layout, 0);
     }
 
     private static Tariff tariff(String provider, String region, String storageClass) {
-        return BOOKS.find(new Place(provider, region, storageClass)).orElseThrow();
+        return BOOKS.find(new TariffId(provider, region, storageClass)).orElseThrow();
     }
 }

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.policy.check.PolicyChecker.Known;
+import io.spillway.policy.check.PolicyChecker.KnownNames;
 import io.spillway.policy.language.TargetPrices;
 import io.spillway.policy.yaml.Problem;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 class PolicyProblemsTest {
     private static final PolicyChecker CHECKER = new PolicyChecker();
-    private static final Known KNOWN = new Known(Set.of("b2-archive", "s3-warm"), Set.of("single", "archive-disks"));
+    private static final KnownNames KNOWN = new KnownNames(Set.of("b2-archive", "s3-warm"), Set.of("single", "archive-disks"));
 
     record Case(String name, String policy, String expected) {
         @Override

@@ -63,7 +63,7 @@ class ProtectionReaderTest {
     void aFrozenPolicyKeepsItsProtection() {
         String protect = "{ target: cold, history: 7d }";
         var standing = CHECKER.reread("p", HEAD + "protect: " + protect + "\nrules: [refused]",
-                new PolicyChecker.Known(Set.of("cold"), Set.of()), TargetPrices.NONE);
+                new PolicyChecker.KnownNames(Set.of("cold"), Set.of()), TargetPrices.NONE);
 
         assertThat(standing.policy().rules()).allMatch(Rule::isHold);
         assertThat(standing.policy().protect()).isEqualTo(read(protect));

@@ -97,13 +97,13 @@ class OutlookTest {
     void anOutlookThatObjectsShareSaysWhatTheirOwnWouldSay(long seed) {
         RandomConditions random = new RandomConditions(seed);
         Policy policy = policy(random).policy();
-        Outlooks outlooks = new Outlooks(policy);
+        OutlookCache outlooks = new OutlookCache(policy);
         for (int round = 0; round < 60; round++) {
             Facts facts = random.facts();
             if (facts.createdKnown().isPresent()) {
-                assertThat(outlooks.of(facts).terms(facts))
+                assertThat(outlooks.of(facts).intervals(facts))
                         .as(() -> "seed %d: %s for %s".formatted(seed, policy, facts))
-                        .isEqualTo(Outlook.of(policy, facts).terms());
+                        .isEqualTo(Outlook.of(policy, facts).intervals());
             }
         }
     }
@@ -177,10 +177,10 @@ class OutlookTest {
         List<Rule> rules = IntStream.range(0, 4).mapToObj(i -> new Rule("r" + i, switch (LANGUAGE.compile(random
                 .condition(2))) {
             case Compiled.Ready(var predicate) -> predicate;
-            case Compiled.UnderPressure _,Compiled.Refused _ -> throw new AssertionError("not a plain condition");
+            case Compiled.CapacityCondition _,Compiled.Refused _ -> throw new AssertionError("not a plain condition");
         }, actions.get(i))).toList();
         return new PolicyVersion(new Policy("p", new Scope("media", List.of(new Glob("*"))), Optional.empty(), false,
-                new Schedule.Every(Duration.ofDays(1)), Window.ALWAYS, Budget.NONE, Duration.ZERO, Policy.BRAKE, rules),
+                new Schedule.Every(Duration.ofDays(1)), Window.ALWAYS, Budget.NONE, Duration.ZERO, Policy.DEFAULT_BRAKE_PERCENT, rules),
                 1);
     }
 

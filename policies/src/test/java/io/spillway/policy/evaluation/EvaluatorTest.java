@@ -13,7 +13,7 @@ import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.Place;
 import org.junit.jupiter.api.Test;
 
-import static io.spillway.policy.evaluation.Evaluator.atCommit;
+import static io.spillway.policy.evaluation.Evaluator.evaluateAtCommit;
 import static io.spillway.policy.evaluation.Evaluator.evaluate;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -84,11 +84,11 @@ class EvaluatorTest {
 
         assertThat(evaluate(policy, FACTS, NOW).action()).contains(new Action.Expire(Optional.of("paris")));
         Action.Tier tier = new Action.Tier("warm", Duration.ZERO);
-        assertThat(Evaluator.withoutCopy(policy, FACTS, NOW).action()).contains(tier);
-        assertThat(Evaluator.atCommit(policy, FACTS, NOW, NOW).action()).contains(tier);
+        assertThat(Evaluator.evaluateWithoutSiteReplica(policy, FACTS, NOW).action()).contains(tier);
+        assertThat(Evaluator.evaluateAtCommit(policy, FACTS, NOW, NOW).action()).contains(tier);
         PolicyVersion plain = TestPolicies.of("object.age > days(35) => { expire: {} }",
                 "object.age > days(30) => { tier: warm }");
-        assertThat(Evaluator.withoutCopy(plain, FACTS, NOW).action()).contains(new Action.Expire());
+        assertThat(Evaluator.evaluateWithoutSiteReplica(plain, FACTS, NOW).action()).contains(new Action.Expire());
     }
 
     @Test
@@ -140,9 +140,9 @@ class EvaluatorTest {
         PolicyVersion policy = TestPolicies.of("object.age > days(60) => { tier: warm }");
         Instant ahead = NOW.plus(Duration.ofDays(31));
 
-        assertThat(atCommit(policy, FACTS, NOW, ahead).action()).isPresent();
-        assertThat(atCommit(policy, FACTS, ahead, NOW).action()).isPresent();
-        assertThat(atCommit(policy, FACTS, NOW, NOW).action()).isEmpty();
+        assertThat(evaluateAtCommit(policy, FACTS, NOW, ahead).action()).isPresent();
+        assertThat(evaluateAtCommit(policy, FACTS, ahead, NOW).action()).isPresent();
+        assertThat(evaluateAtCommit(policy, FACTS, NOW, NOW).action()).isEmpty();
     }
 
     @Test

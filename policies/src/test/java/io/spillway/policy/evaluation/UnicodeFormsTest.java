@@ -79,7 +79,7 @@ class UnicodeFormsTest {
 
         assertThat(policy.candidates("media", "raw"))
                 .isEqualTo(new Pushdown(new Predicate.KeyStartsWith("Vertr"), false));
-        assertThat(policy.asksForMetadata()).isTrue();
+        assertThat(policy.dependsOnMetadata()).isTrue();
     }
 
     @Test
@@ -87,6 +87,6 @@ class UnicodeFormsTest {
         var notices = new RuleNotices(TestPolicies.of("object.name == 'Müller' => { expire: {} }").policy(), NOW);
         SPELLINGS.forEach(name -> notices.add(object(name), 1));
 
-        assertThat(notices.found(Set.of())).singleElement().asString().contains("2 objects", "Unicode");
+        assertThat(notices.collect(Set.of())).singleElement().asString().contains("2 objects", "Unicode");
     }
 }

@@ -17,7 +17,7 @@ import io.spillway.policy.TestPolicies;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
 import io.spillway.policy.due.Outlook;
-import io.spillway.policy.due.Outlooks;
+import io.spillway.policy.due.OutlookCache;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
@@ -124,11 +124,11 @@ class DerivedFactsTest {
     void aCaseTakesAPoolLevel(String pool, String expect, String result) {
         Policy policy = TestPolicies
                 .checked(policy("when: pool.used > 0.85, until: pool.used < 0.7, then: { tier: warm }")).policy();
-        PolicyCases.Read read = PolicyCases
+        PolicyCases.ParseResult read = PolicyCases
                 .read("apiVersion: spillway/v1\npolicy: p\ncases: [{ name: c, given: { pool: { " + pool
                         + " } }, at: 2026-01-01, expect: { " + expect + " } }]", policy);
 
-        assertThat((read instanceof PolicyCases.Read.Accepted(PolicyCases cases) ? cases.run(policy) : read).toString())
+        assertThat((read instanceof PolicyCases.ParseResult.Accepted(PolicyCases cases) ? cases.run(policy) : read).toString())
                 .contains(result);
     }
 
@@ -141,7 +141,7 @@ class DerivedFactsTest {
         for (int round = 0; round < 40; round++) {
             Policy policy = actions
                     .narrowed(Map.of("r1", condition(random), "r2", condition(random), "r3", condition(random)));
-            Outlooks shared = new Outlooks(policy);
+            OutlookCache shared = new OutlookCache(policy);
             for (int object = 0; object < 50; object++) {
                 Facts facts = facts(random);
                 Instant now = day(random, START.plus(Duration.ofDays(60)), random.nextBoolean() ? 60 : 1200);
@@ -149,8 +149,8 @@ class DerivedFactsTest {
                 Outlook outlook = Outlook.of(policy, facts);
                 assertThat(outlook.ruleAt(now)).isEqualTo(
                         verdict instanceof Verdict.Apply apply ? Optional.of(apply.rule()) : Optional.empty());
-                assertThat(shared.of(facts).terms(facts))
-                        .isEqualTo(outlook.terms());
+                assertThat(shared.of(facts).intervals(facts))
+                        .isEqualTo(outlook.intervals());
                 var evaluation = new MemoryEvaluation(facts, now);
                 assertThat(policy.rules()).noneMatch(rule -> rule.matches(evaluation) == Truth.TRUE
                         && Pushdown.of(rule.when()).candidates().accept(evaluation) != Truth.TRUE);

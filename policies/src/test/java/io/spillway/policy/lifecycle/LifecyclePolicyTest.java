@@ -79,8 +79,8 @@ class LifecyclePolicyTest {
         assertThat(at("2026-03-02T00:00:00Z", OBJECT, rules)).isEqualTo("expire");
         assertThat(at("2026-04-02T01:00:00Z", OBJECT.withCreated(Instant.parse("2026-04-01T12:00:00Z")), rules))
                 .isEqualTo("expire");
-        assertThat(read(rules).datesUntil(Instant.parse("2026-03-02T00:00:00Z"))).isOne();
-        assertThat(read(rules).datesUntil(Instant.parse("2026-03-01T00:00:00Z"))).isZero();
+        assertThat(read(rules).countDatesReached(Instant.parse("2026-03-02T00:00:00Z"))).isOne();
+        assertThat(read(rules).countDatesReached(Instant.parse("2026-03-01T00:00:00Z"))).isZero();
     }
 
     @Test
@@ -232,7 +232,7 @@ class LifecyclePolicyTest {
 
     @Test
     void amongTargetsOfOwnNamesTheLatestStepCounts() throws Exception {
-        Lifecycle lifecycle = LifecycleReader.withAnyClass("<LifecycleConfiguration>" + rule(ALL + transition(1, "WARM")
+        Lifecycle lifecycle = LifecycleReader.readWithAnyClass("<LifecycleConfiguration>" + rule(ALL + transition(1, "WARM")
                 + transition(5, "GLACIER") + transition(9, "TAPE")) + "</LifecycleConfiguration>", () -> "r");
         Policy policy = LifecyclePolicy.of(lifecycle, SmallObjects.STAY, "p", Scope.EVERYTHING, Optional.empty(),
                 name -> name.toLowerCase(Locale.ROOT), WRITTEN).orElseThrow();

@@ -3,7 +3,7 @@ package io.spillway.policy.price;
 import java.time.Duration;
 import java.util.List;
 
-import io.spillway.policy.price.PriceBooks.Read;
+import io.spillway.policy.price.PriceBooks.ParseResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 class PriceBooksTest {
-    private static final PriceBooks OURS = PriceBooks.ours();
+    private static final PriceBooks OURS = PriceBooks.builtIn();
     private static final String CONTRACT = """
             apiVersion: spillway/v1
             prices: aws
@@ -30,20 +30,20 @@ class PriceBooksTest {
 
     @Test
     void placesAreFoundHoweverTheirCaseIsWritten() {
-        assertThat(OURS.find(new Place("AWS", "us-east-1", "glacier_ir"))).isPresent();
-        assertThat(OURS.find(Place.parse("b2:us-west:standard").orElseThrow())).isPresent();
-        assertThat(OURS.find(new Place("aws", "us-east-1", "GLACIER_XL"))).isEmpty();
-        assertThat(OURS.remedy(new Place("aws", "us-east-1", "GLACIER_IRR"))).contains(
+        assertThat(OURS.find(new TariffId("AWS", "us-east-1", "glacier_ir"))).isPresent();
+        assertThat(OURS.find(TariffId.parse("b2:us-west:standard").orElseThrow())).isPresent();
+        assertThat(OURS.find(new TariffId("aws", "us-east-1", "GLACIER_XL"))).isEmpty();
+        assertThat(OURS.remedy(new TariffId("aws", "us-east-1", "GLACIER_IRR"))).contains(
                 "did you mean aws:us-east-1:GLACIER_IR?");
     }
 
     /** A million objects of 100 GB in 250 packs. The first 100 GB a month leave AWS for free. */
     @Test
     void theWayBackFromAnArchiveCostsRequestsRestoresAndTheRestOfTheLeastTime() {
-        Tariff deep = OURS.find(new Place("aws", "us-east-1", "DEEP_ARCHIVE")).orElseThrow();
+        Tariff deep = OURS.find(new TariffId("aws", "us-east-1", "DEEP_ARCHIVE")).orElseThrow();
 
-        Tariff.Recall slow = deep.recalling(1e6, 250, 100L << 30, "bulk");
-        Tariff.Recall fast = deep.recalling(1e6, 250, 100L << 30, "standard");
+        Tariff.RecallEstimate slow = deep.estimateRecall(1e6, 250, 100L << 30, "bulk");
+        Tariff.RecallEstimate fast = deep.estimateRecall(1e6, 250, 100L << 30, "standard");
 
         assertThat(slow.cost().amount()).isCloseTo(0.4 + 0.25 + 0.00625, within(1e-9));
         assertThat(fast.cost().amount()).isCloseTo(0.4 + 2 + 0.025, within(1e-9));
@@ -63,7 +63,7 @@ class PriceBooksTest {
             aws:us-east-1:STANDARD,    0.45, 10, 180, false
             """)
     void aRewritePaysWhereItCostsLessThanTheDeadBytes(String place, double alive, int age, int left, boolean pays) {
-        assertThat(pays(OURS.find(Place.parse(place).orElseThrow()).orElseThrow(), 16 << 20, alive, age, left))
+        assertThat(pays(OURS.find(TariffId.parse(place).orElseThrow()).orElseThrow(), 16 << 20, alive, age, left))
                 .isEqualTo(pays);
     }
 
@@ -80,11 +80,11 @@ class PriceBooksTest {
                     download: { price: 0 }
                     classes:
                       rare: { storage: 0.007, put: 0.01, get: 0.001, least: { days: 90 } }
-                """).find(new Place("other", "here", "rare")).orElseThrow();
+                """).find(new TariffId("other", "here", "rare")).orElseThrow();
         assertThat(pays(rare, 16 << 20, 0.2, 100, 70)).isTrue();
         assertThat(pays(rare, 16 << 20, 0.2, 10, 70)).as("it is paid for 90 days anyway").isFalse();
         assertThat(pays(rare, 100 << 10, 0.2, 100, 70)).as("the upload costs more than its room").isFalse();
-        assertThat(pays(accepted(CONTRACT).find(new Place("aws", "eu-north-1", "STANDARD")).orElseThrow(), 16 << 20,
+        assertThat(pays(accepted(CONTRACT).find(new TariffId("aws", "eu-north-1", "STANDARD")).orElseThrow(), 16 << 20,
                 0.01, 100, 700)).as("its downloads have no known price").isFalse();
     }
 
@@ -95,23 +95,23 @@ class PriceBooksTest {
     @Test
     void aContractChangesWhatItNamesAndKeepsTheRest() {
         PriceBooks ours = accepted(CONTRACT);
-        Tariff before = OURS.find(new Place("aws", "us-east-1", "GLACIER_IR")).orElseThrow();
+        Tariff before = OURS.find(new TariffId("aws", "us-east-1", "GLACIER_IR")).orElseThrow();
         Tariff after = ours.find(before.place()).orElseThrow();
 
-        assertThat(after.storage()).containsExactly(new Tariff.Step(Double.POSITIVE_INFINITY, Money.of(0.003)));
-        assertThat(List.of(after.put(), after.part(), after.least(), after.download())).isEqualTo(
-                List.of(before.put(), before.part(), before.least(), before.download()));
+        assertThat(after.storage()).containsExactly(new Tariff.PriceTier(Double.POSITIVE_INFINITY, Money.of(0.003)));
+        assertThat(List.of(after.put(), after.part(), after.minimums(), after.download())).isEqualTo(
+                List.of(before.put(), before.part(), before.minimums(), before.download()));
         assertThat(after.book().source()).isEqualTo("our contract of 2026");
     }
 
     @Test
     void aPriceThatNobodyGaveIsUnknownAndNeverNothing() {
-        Tariff north = accepted(CONTRACT).find(new Place("aws", "eu-north-1", "STANDARD")).orElseThrow();
+        Tariff north = accepted(CONTRACT).find(new TariffId("aws", "eu-north-1", "STANDARD")).orElseThrow();
 
         assertThat(north.get().complete()).isFalse();
-        assertThat(north.questions(1000).text("USD")).isEqualTo("an unknown sum");
-        assertThat(north.uploads(1000, 0)).isEqualTo(Money.of(0.005));
-        assertThat(north.uploads(1000, 0).plus(north.questions(10)).text("USD")).isEqualTo("at least $0.01");
+        assertThat(north.getRequestCost(1000).format("USD")).isEqualTo("an unknown sum");
+        assertThat(north.uploadCost(1000, 0)).isEqualTo(Money.of(0.005));
+        assertThat(north.uploadCost(1000, 0).plus(north.getRequestCost(10)).format("USD")).isEqualTo("at least $0.01");
     }
 
     @ParameterizedTest
@@ -127,7 +127,7 @@ class PriceBooksTest {
             "prices: aws | prices: a:b | \"a:b\" is not a valid name",
             "us-east-1: | \"us east\": | \"us east\" cannot name a region"})
     void whatIsWrongIsNamedWithItsPlace(String right, String wrong, String message) {
-        assertThat(OURS.with(CONTRACT.replace(right, wrong))).isInstanceOfSatisfying(Read.Rejected.class,
+        assertThat(OURS.with(CONTRACT.replace(right, wrong))).isInstanceOfSatisfying(ParseResult.Rejected.class,
                 rejected -> assertThat(rejected.problems()).anySatisfy(problem -> {
                     assertThat(problem.message()).isEqualTo(message);
                     assertThat(problem.line()).isPositive();
@@ -136,8 +136,8 @@ class PriceBooksTest {
     }
 
     private static PriceBooks accepted(String text) {
-        Read read = OURS.with(text);
-        assertThat(read).isInstanceOf(Read.Accepted.class);
-        return ((Read.Accepted) read).books();
+        ParseResult read = OURS.with(text);
+        assertThat(read).isInstanceOf(ParseResult.Accepted.class);
+        return ((ParseResult.Accepted) read).books();
     }
 }

@@ -27,39 +27,39 @@ import io.spillway.replication.protocol.DivergentVersion;
  * truncated log, or one from an earlier failover, gives no answer.
  */
 final class ChangesSinceFailover {
-    private static final int PAGE = 1_000;
+    private static final int PAGE_SIZE = 1_000;
     /** The origin of writes that an operator recovered, which distinguishes them from client writes. */
-    static final String TAKEN = DivergentChange.ORIGIN;
+    static final String RECOVERY_ORIGIN = DivergentChange.ORIGIN;
 
-    private final Map<Place, Change> last = new HashMap<>();
-    private final Set<ContainerRef> known = new HashSet<>();
-    private final Set<ContainerRef> unknown = new HashSet<>();
+    private final Map<BucketKey, Change> lastChanges = new HashMap<>();
+    private final Set<ContainerRef> completeLogs = new HashSet<>();
+    private final Set<ContainerRef> truncatedLogs = new HashSet<>();
 
-    private record Place(ContainerRef container, ObjectKey key) {}
+    private record BucketKey(ContainerRef container, ObjectKey key) {}
 
     /** @param objects that were left behind */
     ChangesSinceFailover(SiteDirectory directory, List<DivergentVersion> objects) throws ObjectStoreException {
-        Set<Place> wanted = new HashSet<>();
-        objects.forEach(left -> wanted.add(new Place(left.container().ref(), left.key())));
+        Set<BucketKey> wanted = new HashSet<>();
+        objects.forEach(left -> wanted.add(new BucketKey(left.container().ref(), left.key())));
         for (DivergentVersion left : objects) {
             ContainerRef container = left.container().ref();
-            if (!isEarlier(left) && !known.contains(container) && !unknown.contains(container)
+            if (!isFromEarlierFailover(left) && !completeLogs.contains(container) && !truncatedLogs.contains(container)
                     && directory.findContainer(container).isPresent()) {
-                (read(directory.changeLog(), container, wanted) ? known : unknown).add(container);
+                (readLog(directory.changeLog(), container, wanted) ? completeLogs : truncatedLogs).add(container);
             }
         }
     }
 
     /** Reads a container's change log, and returns whether it is complete. */
-    private boolean read(ChangeLog log, ContainerRef container, Set<Place> wanted) throws ObjectStoreException {
+    private boolean readLog(ChangeLog log, ContainerRef container, Set<BucketKey> wanted) throws ObjectStoreException {
         long after = 0;
-        while (log.read(Section.SINCE_CHOSEN, container, after, PAGE) instanceof Feed.Changes<Change>(var changes)) {
+        while (log.read(Section.SINCE_FAILOVER_FOLLOWER, container, after, PAGE_SIZE) instanceof Feed.Changes<Change>(var changes)) {
             for (Change change : changes) {
-                change.slot().map(slot -> new Place(container, slot.key()))
-                        .filter(place -> wanted.contains(place) && isOfClient(change))
-                        .ifPresent(place -> last.put(place, change));
+                change.slot().map(slot -> new BucketKey(container, slot.key()))
+                        .filter(place -> wanted.contains(place) && isClientWrite(change))
+                        .ifPresent(place -> lastChanges.put(place, change));
             }
-            if (changes.size() < PAGE) {
+            if (changes.size() < PAGE_SIZE) {
                 return true;
             }
             after = changes.getLast().position();
@@ -68,7 +68,7 @@ final class ChangesSinceFailover {
     }
 
     /** Late objects that the appliance fetched after the failover were written before it, so they do not count. */
-    private static boolean isOfClient(Change change) {
+    private static boolean isClientWrite(Change change) {
         return switch (change.kind()) {
             case PUT, MARKER, DELETE, MISSED ->
                 !change.origin().by().equals(Origin.APPLIANCE.by()) && !change.origin().by().equals(EncryptionJob.NAME);
@@ -82,27 +82,27 @@ final class ChangesSinceFailover {
      * The log says nothing about a version from an earlier failover: the next primary replicated only its final state,
      * without the deletes.
      */
-    private static boolean isEarlier(DivergentVersion left) {
+    private static boolean isFromEarlierFailover(DivergentVersion left) {
         return left.here() || left.earlier();
     }
 
     /** Returns whether the key is unchanged since the failover, so that the divergent version is its latest. */
     boolean isLatest(DivergentVersion left) {
-        return known.contains(left.container().ref()) && reason(left).isEmpty();
+        return completeLogs.contains(left.container().ref()) && conflictOf(left).isEmpty();
     }
 
     /** Returns why an object is recovered only if an operator names its key. */
-    Optional<String> reason(DivergentVersion left) {
-        if (isEarlier(left) || unknown.contains(left.container().ref())) {
+    Optional<String> conflictOf(DivergentVersion left) {
+        if (isFromEarlierFailover(left) || truncatedLogs.contains(left.container().ref())) {
             return Optional.of(
                     "clients may have changed it since the failover; if it is still wanted, take it by its key, and with --as if another object has that key");
         }
-        return Optional.ofNullable(last.get(new Place(left.container().ref(), left.key()))).map(change -> {
+        return Optional.ofNullable(lastChanges.get(new BucketKey(left.container().ref(), left.key()))).map(change -> {
             String time = " here at " + change.time().truncatedTo(ChronoUnit.SECONDS);
             if (change.kind() != Change.Kind.PUT) {
                 return "it was deleted" + time + "; if it is still wanted, take it by its key";
             }
-            return (change.origin().by().equals(TAKEN) ? "another version of it was taken" : "it was written again")
+            return (change.origin().by().equals(RECOVERY_ORIGIN) ? "another version of it was taken" : "it was written again")
                     + time + "; take this one under another key, with --as";
         });
     }
@@ -112,20 +112,20 @@ final class ChangesSinceFailover {
      *
      * @param settled whether both sites agree on a container, and nothing in it awaits an operator
      */
-    static void forget(ChangeLog log, Settled settled) throws ObjectStoreException, IOException {
-        List<ContainerRef> page = log.pending(Section.SINCE_CHOSEN, Optional.empty(), PAGE);
+    static void releaseLogs(ChangeLog log, SettledCheck settled) throws ObjectStoreException, IOException {
+        List<ContainerRef> page = log.containersWithChanges(Section.SINCE_FAILOVER_FOLLOWER, Optional.empty(), PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerRef container : page) {
                 if (settled.test(container)) {
-                    log.leave(Section.SINCE_CHOSEN, container);
+                    log.unfollow(Section.SINCE_FAILOVER_FOLLOWER, container);
                 }
             }
-            page = log.pending(Section.SINCE_CHOSEN, Optional.of(page.getLast()), PAGE);
+            page = log.containersWithChanges(Section.SINCE_FAILOVER_FOLLOWER, Optional.of(page.getLast()), PAGE_SIZE);
         }
     }
 
     /** Tests whether a container has no divergent writes left. It may call the peer. */
-    interface Settled {
+    interface SettledCheck {
         boolean test(ContainerRef container) throws IOException, ObjectStoreException;
     }
 }

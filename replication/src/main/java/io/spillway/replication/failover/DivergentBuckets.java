@@ -59,7 +59,7 @@ final class DivergentBuckets {
 
     /** Creates the bucket with these settings, or not at all. */
     void create(ContainerEntry former, Section.Settings settings) throws IOException, ObjectStoreException {
-        RequestContext owner = DivergentWrites.as(former.account(), context.clock());
+        RequestContext owner = DivergentWrites.ownerContext(former.account(), context.clock());
         context.node().store().createContainer(owner, former.name(), former.storagePolicy());
         boolean configured = false;
         try {

@@ -40,9 +40,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class DivergentChanges {
     private static final Logger LOG = LoggerFactory.getLogger(DivergentChanges.class);
-    private static final int PAGE = 200;
+    private static final int PAGE_SIZE = 200;
     /** A page must fit into one message, and bucket settings can be large. */
-    private static final int PAGE_BYTES = 256 << 10;
+    private static final int MAX_PAGE_BYTES = 256 << 10;
     private static final DivergenceQuery ALL = new DivergenceQuery(Optional.empty(), Optional.empty(), "",
             Optional.empty());
 
@@ -53,7 +53,7 @@ public final class DivergentChanges {
     private final DivergentBuckets buckets;
     private final Map<ContainerRef, Count> counts = new ConcurrentHashMap<>();
     /** Holds the peer's count, or is empty if the peer has format 23 and so does not support this class's requests. */
-    private volatile Optional<Count> atPeer = Optional.of(Count.NONE);
+    private volatile Optional<Count> peerCount = Optional.of(Count.NONE);
 
     interface Peer {
         /** Whether a listing includes what the peer keeps. */
@@ -83,12 +83,12 @@ public final class DivergentChanges {
         List<Entry> entries = new ArrayList<>();
         if (after.here()) {
             DivergentChangePage local = page(wanted, after);
-            if (local.next().isPresent() || atPeer.isEmpty() || !peer.isListed(wanted)) {
+            if (local.next().isPresent() || peerCount.isEmpty() || !peer.isListed(wanted)) {
                 return local;
             }
             entries.addAll(local.entries());
         }
-        DivergentChangePage remote = ask(
+        DivergentChangePage remote = callPeer(
                 new Message.ListChanges(wanted, after.here() ? new Cursor(false, "", 0) : after),
                 Message.ChangePage.class).page();
         entries.addAll(remote.entries());
@@ -108,12 +108,12 @@ public final class DivergentChanges {
         for (ContainerEntry container : containers) {
             String name = container.name().value();
             long from = name.equals(after.bucket()) ? after.id() : 0;
-            for (DivergentChange change : directory.stream().divergentChanges(container.ref(), from, PAGE)) {
+            for (DivergentChange change : directory.stream().divergentChanges(container.ref(), from, PAGE_SIZE)) {
                 if (wanted.includes(change)) {
                     entries.add(new Entry(after.here(), container, change));
                     bytes += Cbor.encode(change).length;
                 }
-                if (++read == PAGE || bytes > PAGE_BYTES) {
+                if (++read == PAGE_SIZE || bytes > MAX_PAGE_BYTES) {
                     return new DivergentChangePage(entries, Optional.of(new Cursor(after.here(), name, change.id())));
                 }
             }
@@ -122,22 +122,22 @@ public final class DivergentChanges {
     }
 
     /** Applies a page of changes at this site, which must be the primary. */
-    public Resolved take(DivergenceQuery wanted, Cursor after) throws IOException, ObjectStoreException {
+    public Resolved recover(DivergenceQuery wanted, Cursor after) throws IOException, ObjectStoreException {
         DivergentChangePage page = list(wanted, after);
         var conflicts = new MetadataConflicts(directory, wanted, page.entries());
         return resolve(page, Scope.ALL, entry -> {
             if (entry.change().settings().isPresent()) {
-                return takeSettings(entry, conflicts);
+                return recoverSettings(entry, conflicts);
             }
             Optional<String> reason = merge(entry);
             if (reason.isEmpty()) {
-                reason = conflicts.of(entry);
+                reason = conflicts.findConflict(entry);
             }
             return reason.or(() -> apply(entry, Scope.ALL));
         });
     }
 
-    private Optional<String> takeSettings(Entry entry, MetadataConflicts conflicts) {
+    private Optional<String> recoverSettings(Entry entry, MetadataConflicts conflicts) {
         try {
             Optional<ContainerRef> here = buckets.find(entry.container());
             if (here.isEmpty() && entry.change().position() == 0) {
@@ -150,7 +150,7 @@ public final class DivergentChanges {
             Entry local = new Entry(entry.here(), here.flatMap(directory::findContainer).orElse(entry.container()),
                     entry.change());
             Optional<String> unmerged = merge(local);
-            return (unmerged.isPresent() ? unmerged : conflicts.of(local)).or(() -> apply(local, Scope.ALL));
+            return (unmerged.isPresent() ? unmerged : conflicts.findConflict(local)).or(() -> apply(local, Scope.ALL));
         } catch (IOException | ObjectStoreException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
@@ -158,7 +158,7 @@ public final class DivergentChanges {
 
     /**
      * Makes sure that a bucket protects divergent objects as it did at the former primary. If all of the bucket is
-     * wanted, its settings are applied now; {@link #take} settles their entry later.
+     * wanted, its settings are applied now; {@link #recover} settles their entry later.
      *
      * @return why the objects have to stay
      */
@@ -183,7 +183,7 @@ public final class DivergentChanges {
             return Optional.empty();
         }
         if (wanted.includes(latest.get().change())) {
-            Optional<String> _ = takeSettings(latest.get(), new MetadataConflicts(directory, wanted, entries));
+            Optional<String> _ = recoverSettings(latest.get(), new MetadataConflicts(directory, wanted, entries));
         }
         return buckets.hasPermissions(here.get(), divergent)
                 ? Optional.empty()
@@ -198,7 +198,7 @@ public final class DivergentChanges {
 
     /** Merges locks whenever this site is the primary, until the thread is interrupted. */
     public void mergeLocks() {
-        while (Waits.sleep(Intervals.BEAT)) {
+        while (Waits.sleep(Intervals.HEARTBEAT)) {
             try {
                 Optional<Cursor> next = Optional.of(Cursor.START);
                 while (next.isPresent() && total().unmerged() > 0 && isPrimary()) {
@@ -237,18 +237,18 @@ public final class DivergentChanges {
 
     private Resolved resolve(DivergentChangePage page, Scope scope, Resolution resolution)
             throws IOException, ObjectStoreException {
-        record Keeper(boolean here, ContainerRef container) {}
-        Map<Keeper, List<Long>> done = new HashMap<>();
+        record SiteBucket(boolean here, ContainerRef container) {}
+        Map<SiteBucket, List<Long>> done = new HashMap<>();
         List<Conflict> conflicts = new ArrayList<>();
         for (Entry entry : page.entries()) {
             resolution.apply(entry).ifPresentOrElse(reason -> conflicts.add(new Conflict(entry, reason)),
                     () -> done
-                            .computeIfAbsent(new Keeper(entry.here(), entry.container().ref()), _ -> new ArrayList<>())
+                            .computeIfAbsent(new SiteBucket(entry.here(), entry.container().ref()), _ -> new ArrayList<>())
                             .add(entry.change().id()));
         }
         for (var ids : done.entrySet()) {
             var request = new Message.SettleChanges(ids.getKey().container(), ids.getValue(), scope);
-            Message.Here _ = ids.getKey().here() ? settle(request) : ask(request, Message.Here.class);
+            Message.Here _ = ids.getKey().here() ? settle(request) : callPeer(request, Message.Here.class);
         }
         return new Resolved(page.entries().size() - conflicts.size(), conflicts, page.next());
     }
@@ -273,8 +273,8 @@ public final class DivergentChanges {
         }
     }
 
-    private <T> T ask(Message.Said request, Class<T> expected) throws IOException {
-        Message.Answered answer = link.say(request);
+    private <T> T callPeer(Message.Said request, Class<T> expected) throws IOException {
+        Message.Answered answer = link.send(request);
         if (!expected.isInstance(answer)) {
             throw new IOException(
                     "the other site: " + (answer instanceof Message.Failed(String reason) ? reason : answer));
@@ -300,17 +300,17 @@ public final class DivergentChanges {
         return counts.getOrDefault(container, Count.NONE).unmerged() > 0;
     }
 
-    void countAtPeer(Optional<Count> count) {
-        atPeer = count;
+    void setPeerCount(Optional<Count> count) {
+        peerCount = count;
     }
 
-    Count local() {
+    Count localCount() {
         counts.keySet().removeIf(container -> !exists(container));
         return counts.values().stream().reduce(Count.NONE, Count::plus);
     }
 
     /** Counts this site's changes and, at the primary, those of the secondary. */
     public Count total() {
-        return local().plus(atPeer.filter(_ -> isPrimary()).orElse(Count.NONE));
+        return localCount().plus(peerCount.filter(_ -> isPrimary()).orElse(Count.NONE));
     }
 }

@@ -69,36 +69,36 @@ import org.slf4j.LoggerFactory;
  */
 public final class DivergentWrites {
     private static final Logger LOG = LoggerFactory.getLogger(DivergentWrites.class);
-    private static final int PAGE = 200;
+    private static final int PAGE_SIZE = 200;
     /** A page ends after this time, so that the caller gets a response and continues with the next one. */
-    private static final Duration PAGE_TIME = Duration.ofMinutes(1);
+    private static final Duration MAX_PAGE_TIME = Duration.ofMinutes(1);
     /** The peer reports its count every second; after this long it counts as offline. */
-    private static final Duration SILENCE = Duration.ofSeconds(10);
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(10);
     private static final int PIECE_BYTES = 1 << 20;
     /** Long enough for the largest single PUT over a slow link. */
     private static final Duration TIMEOUT = Duration.ofDays(1);
 
-    private final SiteContext members;
+    private final SiteContext siteContext;
     private final SiteDirectory directory;
     private final Link link;
     private final DivergentChanges changes;
     private final DivergentBuckets buckets;
     private final Map<ContainerRef, Long> counts = new ConcurrentHashMap<>();
-    private volatile long there;
-    private volatile Instant heard = Instant.EPOCH;
-    private final Predicate<ContainerRef> told;
+    private volatile long peerCount;
+    private volatile Instant peerReportedAt = Instant.EPOCH;
+    private final Predicate<ContainerRef> peerRolledBack;
 
     /**
-     * @param told whether the peer has rolled a container back to the failover point, so that it can list its divergent
+     * @param peerRolledBack whether the peer has rolled a container back to the failover point, so that it can list its divergent
      *     writes
      */
-    public DivergentWrites(SiteContext members, Link link, Predicate<ContainerRef> told) {
-        this.told = told;
-        this.members = members;
-        this.directory = members.directory();
+    public DivergentWrites(SiteContext siteContext, Link link, Predicate<ContainerRef> peerRolledBack) {
+        this.peerRolledBack = peerRolledBack;
+        this.siteContext = siteContext;
+        this.directory = siteContext.directory();
         this.link = link;
-        this.buckets = new DivergentBuckets(members);
-        this.changes = new DivergentChanges(members, link, this::listsPeer);
+        this.buckets = new DivergentBuckets(siteContext);
+        this.changes = new DivergentChanges(siteContext, link, this::listsPeer);
     }
 
     /** The unreplicated changes of metadata, which have no bytes to set aside. */
@@ -108,8 +108,8 @@ public final class DivergentWrites {
 
     /** A peer that has not come back would only make the caller wait. */
     private boolean listsPeer(DivergenceQuery wanted) throws IOException {
-        return members.sites().find().filter(site -> site.role() == Role.WRITES).isPresent()
-                && (!heard.plus(SILENCE).isBefore(members.clock().instant()) || unheard(wanted).isEmpty());
+        return siteContext.sites().find().filter(site -> site.role() == Role.WRITES).isPresent()
+                && (!peerReportedAt.plus(PEER_TIMEOUT).isBefore(siteContext.clock().instant()) || unreportedBuckets(wanted).isEmpty());
     }
 
     /**
@@ -118,37 +118,37 @@ public final class DivergentWrites {
      * @param done objects that were recovered or dropped
      * @param kept objects that were skipped, with the reasons
      */
-    public record Decided(List<DivergentVersion> done, List<Kept> kept, Optional<DivergenceCursor> next) {}
+    public record PageResult(List<DivergentVersion> done, List<Skipped> kept, Optional<DivergenceCursor> next) {}
 
-    public record Kept(DivergentVersion object, String reason) {}
+    public record Skipped(DivergentVersion object, String reason) {}
 
     /** Lists this site's divergent versions and then, at the primary, those of the secondary. */
     public DivergencePage list(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
         if (after.isPresent() && !after.get().here()) {
-            return there(wanted, after);
+            return listPeer(wanted, after);
         }
-        DivergencePage here = here(wanted, after);
+        DivergencePage here = listLocal(wanted, after);
         if (here.next().isPresent() || !listsPeer(wanted)) {
             return here;
         }
-        DivergencePage there = there(wanted, Optional.empty());
+        DivergencePage peerCount = listPeer(wanted, Optional.empty());
         List<DivergentVersion> all = new ArrayList<>(here.objects());
-        all.addAll(there.objects());
-        return new DivergencePage(all, there.next());
+        all.addAll(peerCount.objects());
+        return new DivergencePage(all, peerCount.next());
     }
 
     private Stream<ContainerEntry> containers(DivergenceQuery wanted) {
-        return members.accounts().stream().flatMap(account -> directory.containersOf(account).stream())
+        return siteContext.accounts().stream().flatMap(account -> directory.containersOf(account).stream())
                 .filter(container -> wanted.bucket().map(container.name()::equals).orElse(true));
     }
 
     /** Returns the buckets for which the former primary has not reported its divergent writes yet. */
-    public List<ContainerName> unheard(DivergenceQuery wanted) throws IOException {
+    public List<ContainerName> unreportedBuckets(DivergenceQuery wanted) throws IOException {
         List<ContainerName> unheard = new ArrayList<>();
         try {
             for (ContainerEntry container : containers(wanted).toList()) {
-                if (directory.stream().isFollowed(container.ref(), Section.SINCE_CHOSEN)
-                        && !told.test(container.ref())) {
+                if (directory.stream().isFollowed(container.ref(), Section.SINCE_FAILOVER_FOLLOWER)
+                        && !peerRolledBack.test(container.ref())) {
                     unheard.add(container.name());
                 }
             }
@@ -158,7 +158,7 @@ public final class DivergentWrites {
         return unheard;
     }
 
-    private DivergencePage here(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
+    private DivergencePage listLocal(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
         List<ContainerEntry> containers = containers(wanted)
                 .filter(container -> after
                         .map(place -> container.name().value().compareTo(place.bucket().value()) >= 0).orElse(true))
@@ -169,11 +169,11 @@ public final class DivergentWrites {
             for (ContainerEntry container : containers) {
                 List<Expired> page = directory.stream().leftBehind(container.ref(), prefix,
                         after.filter(place -> place.bucket().equals(container.name())).map(DivergenceCursor::last),
-                        PAGE);
+                        PAGE_SIZE);
                 page.stream().filter(wanted::includes).forEach(left -> found.add(new DivergentVersion(/* here= */ true,
                         container, left.key(), left.version(), left.bytes(), left.at(),
-                        left.rule().equals(Section.LEFT_EARLIER))));
-                if (page.size() == PAGE) {
+                        left.rule().equals(Section.EARLIER_DIVERGENCE_RULE))));
+                if (page.size() == PAGE_SIZE) {
                     Expired last = page.getLast();
                     return new DivergencePage(found,
                             Optional.of(new DivergenceCursor(/* here= */ true, container.name(),
@@ -186,8 +186,8 @@ public final class DivergentWrites {
         return new DivergencePage(found, Optional.empty());
     }
 
-    private DivergencePage there(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
-        if (!(ask(new Message.ListLeft(wanted, after)) instanceof Message.LeftPage(DivergencePage page))) {
+    private DivergencePage listPeer(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
+        if (!(callPeer(new Message.ListLeft(wanted, after)) instanceof Message.LeftPage(DivergencePage page))) {
             throw new IOException("the other site did not return its left-behind objects");
         }
         return new DivergencePage(
@@ -198,8 +198,8 @@ public final class DivergentWrites {
                 page.next().map(place -> new DivergenceCursor(/* here= */ false, place.bucket(), place.last())));
     }
 
-    private Message.Answered ask(Message.Said said) throws IOException {
-        Message.Answered answer = link.say(said);
+    private Message.Answered callPeer(Message.Said request) throws IOException {
+        Message.Answered answer = link.send(request);
         if (answer instanceof Message.Failed(String reason)) {
             throw new IOException("the other site: " + reason);
         }
@@ -213,17 +213,17 @@ public final class DivergentWrites {
      * @param as another key, for a single object
      * @throws IOException if this site is not the primary
      */
-    public Decided take(DivergenceQuery wanted, Optional<ObjectKey> as, Optional<DivergenceCursor> after)
+    public PageResult recover(DivergenceQuery wanted, Optional<ObjectKey> as, Optional<DivergenceCursor> after)
             throws IOException {
-        Optional<Site> other = members.sites().find().filter(site -> site.role() != Role.WRITES);
+        Optional<Site> other = siteContext.sites().find().filter(site -> site.role() != Role.WRITES);
         if (other.isPresent()) {
             throw new IOException(
                     "site " + other.get().name() + " is the primary; run spillway site left-behind take there");
         }
         DivergencePage page = list(wanted, after);
-        if (page.objects().isEmpty() && !unheard(wanted).isEmpty()) {
+        if (page.objects().isEmpty() && !unreportedBuckets(wanted).isEmpty()) {
             throw new IOException("the former primary has not yet reported its unreplicated writes in bucket "
-                    + unheard(wanted).getFirst() + "; try again when that site is back");
+                    + unreportedBuckets(wanted).getFirst() + "; try again when that site is back");
         }
         if (as.isPresent() && page.objects().size() > 1) {
             throw new IOException(page.objects().size()
@@ -237,8 +237,8 @@ public final class DivergentWrites {
         }
         Map<String, VersionId> latest = new HashMap<>();
         Map<ContainerRef, Optional<String>> unprotected = new HashMap<>();
-        return decide(page, left -> {
-            Optional<String> reason = wanted.key().isPresent() ? Optional.empty() : since.reason(left);
+        return resolvePage(page, left -> {
+            Optional<String> reason = wanted.key().isPresent() ? Optional.empty() : since.conflictOf(left);
             if (reason.isPresent()) {
                 throw new IOException(reason.get());
             }
@@ -247,7 +247,7 @@ public final class DivergentWrites {
                 // latest.
                 String place = left.bucket() + "/" + left.key();
                 if (!latest.containsKey(place)) {
-                    latest.put(place, latest(left, page.objects()));
+                    latest.put(place, latestVersion(left, page.objects()));
                 }
                 if (!left.version().equals(latest.get(place))) {
                     throw new IOException(
@@ -268,7 +268,7 @@ public final class DivergentWrites {
 
     /** Returns the latest divergent version of the same key. The versions may span several pages. */
     @SuppressWarnings("ReferenceEquality") // tests the position in the page
-    private VersionId latest(DivergentVersion left, List<DivergentVersion> page) throws IOException {
+    private VersionId latestVersion(DivergentVersion left, List<DivergentVersion> page) throws IOException {
         boolean alone = left != page.getFirst() && left != page.getLast()
                 && page.stream().filter(other -> other.key().equals(left.key()) && other.bucket().equals(left.bucket()))
                         .count() == 1;
@@ -301,22 +301,22 @@ public final class DivergentWrites {
      * the version's size.
      */
     private Message.LeftPiece emptyPiece(DivergentVersion left) throws IOException {
-        Message.LeftPiece atSize = piece(left, left.bytes());
-        return atSize.bytes().length == 0 ? atSize : piece(left, atSize.head().storedSize());
+        Message.LeftPiece atSize = readPiece(left, left.bytes());
+        return atSize.bytes().length == 0 ? atSize : readPiece(left, atSize.head().storedSize());
     }
 
-    private Message.LeftPiece piece(DivergentVersion left, long from) throws IOException {
+    private Message.LeftPiece readPiece(DivergentVersion left, long from) throws IOException {
         Message.ReadLeft wanted = new Message.ReadLeft(left.container().ref(), left.bucket(), left.key(),
                 left.version(), from, Optional.of(directory.levels().current().number()));
-        if ((left.here() ? answer(wanted) : ask(wanted)) instanceof Message.LeftPiece found) {
+        if ((left.here() ? handle(wanted) : callPeer(wanted)) instanceof Message.LeftPiece found) {
             return found;
         }
         throw new IOException("it cannot be read at the site that holds it");
     }
 
     /** Permanently deletes a page of divergent versions. */
-    public Decided drop(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
-        return decide(list(wanted, after), _ -> {}, /* taken= */ false);
+    public PageResult drop(DivergenceQuery wanted, Optional<DivergenceCursor> after) throws IOException {
+        return resolvePage(list(wanted, after), _ -> {}, /* taken= */ false);
     }
 
     private void remove(ContainerRef container, List<VersionId> versions, boolean taken)
@@ -327,36 +327,36 @@ public final class DivergentWrites {
         count(container);
     }
 
-    private interface Deed {
-        void on(DivergentVersion left) throws IOException, ObjectStoreException;
+    private interface VersionAction {
+        void apply(DivergentVersion left) throws IOException, ObjectStoreException;
     }
 
-    private Decided decide(DivergencePage page, Deed first, boolean taken) {
+    private PageResult resolvePage(DivergencePage page, VersionAction first, boolean taken) {
         List<DivergentVersion> done = new ArrayList<>();
-        List<Kept> kept = new ArrayList<>();
-        Instant end = members.clock().instant().plus(PAGE_TIME);
+        List<Skipped> kept = new ArrayList<>();
+        Instant end = siteContext.clock().instant().plus(MAX_PAGE_TIME);
         for (DivergentVersion left : page.objects()) {
-            if (members.clock().instant().isAfter(end)) {
+            if (siteContext.clock().instant().isAfter(end)) {
                 DivergentVersion last = page.objects().get(done.size() + kept.size() - 1);
-                return new Decided(done, kept, Optional.of(
+                return new PageResult(done, kept, Optional.of(
                         new DivergenceCursor(last.here(), last.bucket(), new Position(last.key(), last.version()))));
             }
             try {
-                first.on(left);
+                first.apply(left);
                 ContainerRef container = left.container().ref();
                 if (left.here()) {
                     remove(container, List.of(left.version()), taken);
                 } else {
-                    Message.Answered _ = ask(new Message.DropLeft(container, List.of(left.version()), taken));
+                    Message.Answered _ = callPeer(new Message.DropLeft(container, List.of(left.version()), taken));
                 }
                 done.add(left);
             } catch (ObjectStoreException.PreconditionFailed _) {
-                kept.add(new Kept(left, "another object has that key; take it under another key, with --as"));
+                kept.add(new Skipped(left, "another object has that key; take it under another key, with --as"));
             } catch (IOException | ObjectStoreException e) {
-                kept.add(new Kept(left, String.valueOf(e.getMessage())));
+                kept.add(new Skipped(left, String.valueOf(e.getMessage())));
             }
         }
-        return new Decided(done, kept, page.next());
+        return new PageResult(done, kept, page.next());
     }
 
     /** @param latest whether the version is newer than the key's current object */
@@ -365,17 +365,17 @@ public final class DivergentWrites {
             buckets.create(left.container(), emptyPiece(left).settings().orElseThrow(() -> new IOException(
                     "the other site's release does not send the bucket's permissions; upgrade it, or create and configure the bucket here")));
         }
-        WriteCondition condition = latest ? asItIs(left) : WriteCondition.IF_ABSENT;
-        Coming bytes = new Coming(left);
+        WriteCondition condition = latest ? ifUnchanged(left) : WriteCondition.IF_ABSENT;
+        DivergentSource bytes = new DivergentSource(left);
         ObjectHead head = bytes.head;
         // A plain PUT cannot reproduce the ETag and checksum of a multipart upload.
         if (Envelope.isIn(head.attributes())
                 || head.etag().contains("-") && directory.levels().current().isAtLeast(FormatLevel.V24)) {
-            members.node().rewrites().putStored(as(left.container().account(), members.clock()), left.bucket(),
-                    head.with(key, head.attributes()), condition, bytes);
+            siteContext.node().rewrites().putStored(ownerContext(left.container().account(), siteContext.clock()), left.bucket(),
+                    head.withKeyAndAttributes(key, head.attributes()), condition, bytes);
             return;
         }
-        ObjectStat _ = members.node().store().put(as(left.container().account(), members.clock()),
+        ObjectStat _ = siteContext.node().store().put(ownerContext(left.container().account(), siteContext.clock()),
                 new PutRequest(left.bucket(), key, head.attributes(), head.tags(),
                         head.checksums().stream().map(Checksum::algorithm).collect(Collectors.toSet()),
                         Optional.of(head.storagePolicy()), condition, head.lock()),
@@ -383,38 +383,38 @@ public final class DivergentWrites {
     }
 
     /** Returns a condition that fails if a client writes the key concurrently. */
-    private WriteCondition asItIs(DivergentVersion left) throws ObjectStoreException {
+    private WriteCondition ifUnchanged(DivergentVersion left) throws ObjectStoreException {
         return directory.current(left.container().ref(), left.key())
                 .<WriteCondition>map(older -> new WriteCondition.IfMatch(older.head().etag()))
                 .orElse(WriteCondition.IF_ABSENT);
     }
 
     /** Returns the context for writing as the bucket's owner, so that its quota applies. */
-    static RequestContext as(AccountName account, InstantSource clock) {
-        return new RequestContext(new Principal.AccountPrincipal(account, ChangesSinceFailover.TAKEN, KeyRights.ALL),
+    static RequestContext ownerContext(AccountName account, InstantSource clock) {
+        return new RequestContext(new Principal.AccountPrincipal(account, ChangesSinceFailover.RECOVERY_ORIGIN, KeyRights.ALL),
                 "left-behind",
                 clock.instant().plus(TIMEOUT));
     }
 
     /** Streams the bytes of a divergent version, piece by piece. */
-    private final class Coming implements ObjectSource {
+    private final class DivergentSource implements ObjectSource {
         private final DivergentVersion left;
         private final ObjectHead head;
         private ByteBuffer piece;
         private long read;
 
-        Coming(DivergentVersion left) throws IOException {
+        DivergentSource(DivergentVersion left) throws IOException {
             this.left = left;
             Message.LeftPiece first = next();
             if (first.keys().isPresent()) {
-                members.targets().takeKeys(first.keys().get(), _ -> false);
+                siteContext.targets().importKeys(first.keys().get(), _ -> false);
             }
             this.head = first.head();
             this.piece = ByteBuffer.wrap(first.bytes());
         }
 
         private Message.LeftPiece next() throws IOException {
-            return piece(left, read);
+            return readPiece(left, read);
         }
 
         @Override
@@ -439,7 +439,7 @@ public final class DivergentWrites {
 
         /** Returns the checksums of the original upload. */
         @Override
-        public Map<ChecksumAlgorithm, byte[]> expected() {
+        public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
             if (Envelope.isIn(head.attributes())) {
                 // The checksums are those of the plaintext.
                 return Map.of();
@@ -455,66 +455,66 @@ public final class DivergentWrites {
     }
 
 
-    public Message.Answered answer(Message.ListLeft ask) throws IOException {
-        return new Message.LeftPage(here(ask.wanted(), ask.after()));
+    public Message.Answered handle(Message.ListLeft request) throws IOException {
+        return new Message.LeftPage(listLocal(request.wanted(), request.after()));
     }
 
-    public Message.Answered answer(Message.DropLeft ask) throws IOException, ObjectStoreException {
-        remove(ask.container(), ask.versions(), ask.taken());
-        return new Message.Here(ask.versions().size());
+    public Message.Answered handle(Message.DropLeft request) throws IOException, ObjectStoreException {
+        remove(request.container(), request.versions(), request.taken());
+        return new Message.Here(request.versions().size());
     }
 
-    public Message.Answered answer(Message.ReadLeft ask) throws IOException {
+    public Message.Answered handle(Message.ReadLeft request) throws IOException {
         try {
-            ObjectVersion version = directory.kept(ask.container(), ask.key(), ask.version())
-                    .filter(_ -> isLeft(ask)).orElseThrow(() -> new IOException("it is gone"));
+            ObjectVersion version = directory.findIncludingExpired(request.container(), request.key(), request.version())
+                    .filter(_ -> isDivergent(request)).orElseThrow(() -> new IOException("it is gone"));
             boolean encrypted = Envelope.isIn(version.head().attributes());
-            if (encrypted && ask.level().orElse(0) < Envelope.level(version.head().attributes()).number()) {
+            if (encrypted && request.level().orElse(0) < Envelope.requiredLevel(version.head().attributes()).number()) {
                 throw new IOException(
                         "it is encrypted; upgrade the primary, then run there: spillway cluster upgrade finish");
             }
-            long length = Math.min(PIECE_BYTES, version.head().storedSize() - ask.from());
+            long length = Math.min(PIECE_BYTES, version.head().storedSize() - request.from());
             byte[] bytes = new byte[(int) length];
             if (length > 0) {
                 RequestContext context = new RequestContext(new Principal.SystemPrincipal("site"), "site", Instant.MAX);
-                try (ObjectContent content = members.reader().get(context,
-                        new ObjectRef(ask.bucket(), ask.key(), Optional.of(ask.version())))) {
-                    content.select(new ByteRange(ask.from(), length));
+                try (ObjectContent content = siteContext.reader().get(context,
+                        new ObjectRef(request.bucket(), request.key(), Optional.of(request.version())))) {
+                    content.select(new ByteRange(request.from(), length));
                     ObjectUploader.fill(content, ByteBuffer.wrap(bytes));
                 }
             }
             return new Message.LeftPiece(version.head(), version.modified(), bytes,
-                    directory.findContainer(ask.container()).filter(_ -> encrypted && ask.from() == 0)
-                            .map(container -> members.targets().sseKeys(Set.of(container.account()))),
-                    length == 0 ? buckets.settings(ask.container()) : Optional.empty());
+                    directory.findContainer(request.container()).filter(_ -> encrypted && request.from() == 0)
+                            .map(container -> siteContext.targets().sseKeys(Set.of(container.account()))),
+                    length == 0 ? buckets.settings(request.container()) : Optional.empty());
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
     /** Checks that the requested version is divergent, so that the peer cannot read other objects this way. */
-    private boolean isLeft(Message.ReadLeft ask) {
+    private boolean isDivergent(Message.ReadLeft request) {
         try {
             Optional<Position> after = Optional.empty();
             while (true) {
-                List<Expired> page = directory.stream().leftBehind(ask.container(), ask.key().value(), after, PAGE);
-                if (page.stream().anyMatch(left -> left.version().equals(ask.version()))) {
+                List<Expired> page = directory.stream().leftBehind(request.container(), request.key().value(), after, PAGE_SIZE);
+                if (page.stream().anyMatch(left -> left.version().equals(request.version()))) {
                     return true;
                 }
-                if (page.size() < PAGE) {
+                if (page.size() < PAGE_SIZE) {
                     return false;
                 }
                 after = Optional.of(new Position(page.getLast().key(), page.getLast().version()));
             }
         } catch (ObjectStoreException e) {
-            LOG.warn("the left-behind objects of bucket {} cannot be read", ask.container(), e);
+            LOG.warn("the left-behind objects of bucket {} cannot be read", request.container(), e);
             return false;
         }
     }
 
     /** Sets aside all contents of a bucket that was never replicated to the peer. */
-    void leave(ContainerRef container) throws ObjectStoreException {
-        Standing _ = directory.stream().goBack(container, 0);
+    void setAsideAll(ContainerRef container) throws ObjectStoreException {
+        Standing _ = directory.stream().rollBackTo(container, 0);
         count(container);
     }
 
@@ -523,13 +523,13 @@ public final class DivergentWrites {
      *
      * @param wasWriting false if an interrupted call may have done it already, which also drops the follower
      */
-    void leaveUnacknowledged(ContainerRef container, boolean wasWriting) throws ObjectStoreException {
+    void setAsideUnacknowledged(ContainerRef container, boolean wasWriting) throws ObjectStoreException {
         var unsent = directory.changeLog().read(Section.SITE, container, 1);
         if (unsent instanceof ChangeLog.Feed.Changes(var first) && !first.isEmpty()) {
-            Standing _ = directory.stream().goBack(container, first.getFirst().position() - 1);
+            Standing _ = directory.stream().rollBackTo(container, first.getFirst().position() - 1);
             count(container);
         } else if (unsent instanceof ChangeLog.Feed.Dropped && wasWriting) {
-            leave(container);
+            setAsideAll(container);
         }
     }
 
@@ -551,34 +551,34 @@ public final class DivergentWrites {
     }
 
     public void countAll() {
-        members.accounts().forEach(
+        siteContext.accounts().forEach(
                 account -> directory.containersOf(account).forEach(container -> count(container.ref())));
     }
 
     /** Returns the number of divergent versions at this site. */
-    public long counted() {
+    public long localCount() {
         return counts.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** Records the number of divergent versions that the peer has reported. */
-    void countThere(long number) {
-        there = number;
-        heard = members.clock().instant();
+    void setPeerCount(long number) {
+        peerCount = number;
+        peerReportedAt = siteContext.clock().instant();
     }
 
-    public long countedThere() {
-        return there;
+    public long peerCount() {
+        return peerCount;
     }
 
     /** Stops retaining the change log of buckets whose divergent writes are all resolved. */
-    public void forgetChanges() throws ObjectStoreException, IOException {
-        ChangesSinceFailover.forget(directory.changeLog(), container -> {
-            if (members.isForeign(container)) {
+    public void releaseChangeLogs() throws ObjectStoreException, IOException {
+        ChangesSinceFailover.releaseLogs(directory.changeLog(), container -> {
+            if (siteContext.isForeign(container)) {
                 return false;
             }
             Optional<ContainerName> bucket = directory.findContainer(container).map(ContainerEntry::name);
             var all = new DivergenceQuery(bucket, Optional.empty(), "", Optional.empty());
-            return told.test(container) && list(all, Optional.empty()).objects().isEmpty()
+            return peerRolledBack.test(container) && list(all, Optional.empty()).objects().isEmpty()
                     && changes.list(all, DivergentChangePage.Cursor.START).entries().isEmpty();
         });
     }

@@ -39,88 +39,88 @@ public final class FailoverDrill {
      * Only a random sample of buckets is tested, because a file of ten million objects takes a minute. For the others,
      * the drill checks the replication state.
      */
-    private static final int BUCKETS = 100;
-    private static final int OBJECTS = 10;
-    private static final long MOST_BYTES = 64L << 20;
+    private static final int MAX_TESTED_BUCKETS = 100;
+    private static final int SAMPLES_PER_BUCKET = 10;
+    private static final long MAX_BYTES_PER_OBJECT = 64L << 20;
 
-    private final SiteContext members;
+    private final SiteContext siteContext;
     private final SiteDirectory directory;
     private final SettingsReplica settings;
     private final Executor threads;
     private long number;
-    private Optional<DrillReport> last = Optional.empty();
+    private Optional<DrillReport> lastReport = Optional.empty();
 
-    public FailoverDrill(SiteContext members, SettingsReplica settings, Executor threads) {
+    public FailoverDrill(SiteContext siteContext, SettingsReplica settings, Executor threads) {
         this.settings = settings;
-        this.members = members;
-        this.directory = members.directory();
+        this.siteContext = siteContext;
+        this.directory = siteContext.directory();
         this.threads = threads;
     }
 
     /** Starts the drill with this number if it is new. Returns its report, or empty while it runs. */
-    public synchronized Optional<DrillReport> of(long asked, Instant complete) {
+    public synchronized Optional<DrillReport> startOrPoll(long asked, Instant recoveryPoint) {
         if (asked != number) {
             number = asked;
-            last = Optional.empty();
-            threads.execute(() -> end(asked, run(complete)));
+            lastReport = Optional.empty();
+            threads.execute(() -> storeReport(asked, run(recoveryPoint)));
         }
-        return last;
+        return lastReport;
     }
 
-    private synchronized void end(long asked, DrillReport certificate) {
+    private synchronized void storeReport(long asked, DrillReport report) {
         if (asked == number) {
-            last = Optional.of(certificate);
+            lastReport = Optional.of(report);
         }
     }
 
-    public DrillReport run(Instant complete) {
-        Instant begun = members.clock().instant();
-        List<ContainerEntry> containers = new ArrayList<>(members.accounts().stream()
+    public DrillReport run(Instant recoveryPoint) {
+        Instant begun = siteContext.clock().instant();
+        List<ContainerEntry> containers = new ArrayList<>(siteContext.accounts().stream()
                 .flatMap(account -> directory.containersOf(account).stream()).toList());
-        Collections.shuffle(containers, members.random());
+        Collections.shuffle(containers, siteContext.random());
         List<BucketDrill> buckets = new ArrayList<>();
         for (ContainerEntry container : containers) {
-            buckets.add(look(container, buckets.size() < BUCKETS));
+            buckets.add(drillBucket(container, buckets.size() < MAX_TESTED_BUCKETS));
         }
         buckets.sort((one, other) -> one.name().compareTo(other.name()));
         List<String> problems = settings.drill();
-        return new DrillReport(begun, complete, Duration.between(begun, members.clock().instant()),
-                (int) members.keys().list().stream().filter(key -> members.namespace().contains(key.account())).count(),
+        return new DrillReport(begun, recoveryPoint, Duration.between(begun, siteContext.clock().instant()),
+                (int) siteContext.keys().list().stream().filter(key -> siteContext.namespace().contains(key.account())).count(),
                 buckets, Optional.of(problems),
                 Optional.of(containers.stream()
-                        .filter(bucket -> !members.choice().isGoverned(bucket.account(), bucket.name()))
+                        .filter(bucket -> !siteContext.selector().isGoverned(bucket.account(), bucket.name()))
                         .map(bucket -> bucket.name().value()).toList()));
     }
 
-    private BucketDrill look(ContainerEntry container, boolean isTried) {
+    private BucketDrill drillBucket(ContainerEntry container, boolean isTried) {
         DirectoryStream stream = directory.stream();
         List<String> problems = new ArrayList<>();
         boolean takesWrites = false;
         long read = 0;
         long bytes = 0;
         try {
-            Standing standing = stream.standing(container.ref());
+            Standing standing = stream.replicationState(container.ref());
             if (!standing.whole() && !stream.isWriting(container.ref())) {
                 problems.add("it is not fully replicated, and would be read-only");
             }
             if (standing.late() > 0) {
                 problems.add(standing.late() + " objects have not arrived; spillway site status names them");
             }
-            if (!stream.keepsCopy(container.ref(), ChangeSender.FOLLOWER)) {
-                members.node().arriving().refusalOfWrites(container)
+            if (!stream.isReplicaRetained(container.ref(), ChangeSender.FOLLOWER)) {
+                siteContext.node().arriving().refusalOfWrites(container)
                         .ifPresent(why -> problems.add("it would refuse writes: " + why));
             }
             if (isTried) {
-                takesWrites = !stream.keepsCopy(container.ref(), ChangeSender.FOLLOWER);
+                takesWrites = !stream.isReplicaRetained(container.ref(), ChangeSender.FOLLOWER);
                 if (takesWrites) {
-                    stream.rehearse(container.ref());
+                    stream.rehearseFailover(container.ref());
                 }
-                for (ObjectVersion version : stream.sample(container.ref(), OBJECTS, members.random())) {
-                    bytes += read(container.name(), version, problems);
+                for (ObjectVersion version : stream.sample(container.ref(), SAMPLES_PER_BUCKET, siteContext.random())) {
+                    bytes += verifyVersion(container.name(), version, problems);
                     read++;
                 }
                 if (problems.isEmpty()) {
-                    members.targets().findUnreadable(
+                    siteContext.targets().findUnreadable(
                             new Candidates.ContainerEntry(container.ref(), container.account(), container.name()))
                             .ifPresent(problems::add);
                 }
@@ -132,16 +132,16 @@ public final class FailoverDrill {
     }
 
     /** Reads a version, verifying each block's checksum, and returns the bytes read. */
-    private long read(ContainerName container, ObjectVersion version, List<String> problems) {
+    private long verifyVersion(ContainerName container, ObjectVersion version, List<String> problems) {
         if (Envelope.of(version.head().attributes()).flatMap(Envelope::builtInKeyId)
-                .filter(members.targets().destroyedKeys()::contains).isPresent()) {
+                .filter(siteContext.targets().destroyedKeys()::contains).isPresent()) {
             return 0;
         }
         RequestContext context = new RequestContext(new Principal.SystemPrincipal("drill"), "drill", Instant.MAX);
-        long length = Math.min(version.head().storedSize(), MOST_BYTES);
-        try (ObjectContent content = members.reader().get(context,
+        long length = Math.min(version.head().storedSize(), MAX_BYTES_PER_OBJECT);
+        try (ObjectContent content = siteContext.reader().get(context,
                 new ObjectRef(container, version.key(), Optional.of(version.version())))) {
-            members.requireKey(context, content.stat());
+            siteContext.requireKey(context, content.stat());
             if (length > 0) {
                 content.select(new ByteRange(0, length));
                 ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);

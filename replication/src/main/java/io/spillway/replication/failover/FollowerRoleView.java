@@ -14,12 +14,12 @@ import io.spillway.cluster.registry.SealedSites.Site;
  */
 public final class FollowerRoleView {
     /** The row that holds the term and epoch for which the leader has confirmed the primary role. */
-    private static final String SURE = "site.sure";
+    private static final String CONFIRMATION_ROW = "site.sure";
 
     private final MemberDirectory directory;
     private final SealedSites sites;
     /** Caches that row, so that client writes need not read it. */
-    private volatile String known = "";
+    private volatile String cachedConfirmation = "";
 
     public FollowerRoleView(MemberDirectory directory, SealedSites sites) {
         this.directory = directory;
@@ -31,17 +31,17 @@ public final class FollowerRoleView {
     }
 
     /** Returns the peer site, with this site's effective role. */
-    public Optional<Site> acting() {
-        return sites.find().map(site -> site.role() != Role.WRITES || isSure(text(directory.term(), site))
+    public Optional<Site> effectiveSite() {
+        return sites.find().map(site -> site.role() != Role.WRITES || isConfirmed(text(directory.term(), site))
                 ? site
-                : site.in(Role.HANDS_OVER, site.epoch()));
+                : site.withRole(Role.HANDS_OVER, site.epoch()));
     }
 
-    private boolean isSure(String now) {
-        if (!now.equals(known)) {
-            known = directory.texts().find(sites.namespace().qualify(SURE)).orElse("");
+    private boolean isConfirmed(String now) {
+        if (!now.equals(cachedConfirmation)) {
+            cachedConfirmation = directory.stateStore().find(sites.namespace().qualify(CONFIRMATION_ROW)).orElse("");
         }
-        return now.equals(known);
+        return now.equals(cachedConfirmation);
     }
 
     /**
@@ -50,12 +50,12 @@ public final class FollowerRoleView {
      * @param term the term in which this node leads
      * @param writing the peer site's record
      */
-    public void tell(long term, Site writing) {
+    public void publishConfirmation(long term, Site writing) {
         String now = text(term, writing);
-        if (!now.equals(known) && !directory.members().isEmpty()) {
+        if (!now.equals(cachedConfirmation) && !directory.members().isEmpty()) {
             try {
-                directory.texts().keep(sites.namespace().qualify(SURE), now);
-                known = now;
+                directory.stateStore().save(sites.namespace().qualify(CONFIRMATION_ROW), now);
+                cachedConfirmation = now;
             } catch (ObjectStoreException e) {
                 throw new IllegalStateException("the site's role cannot be published to the other nodes: " + e.getMessage(), e);
             }

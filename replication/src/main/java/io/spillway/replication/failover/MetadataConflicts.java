@@ -23,7 +23,7 @@ import io.spillway.replication.protocol.DivergentChangePage.Entry;
 
 /** Decides which divergent metadata changes of a page would undo what clients did since the failover. */
 final class MetadataConflicts {
-    private static final int PAGE = 1_000;
+    private static final int PAGE_SIZE = 1_000;
     private static final Set<Change.Kind> METADATA = Set.of(Change.Kind.TAGS, Change.Kind.UNTAGGED,
             Change.Kind.ACL, Change.Kind.ATTRIBUTES, Change.Kind.SETTINGS);
 
@@ -40,7 +40,7 @@ final class MetadataConflicts {
     }
 
     /** Returns why a change must not be applied, and what the operator can do. */
-    Optional<String> of(Entry entry) throws ObjectStoreException {
+    Optional<String> findConflict(Entry entry) throws ObjectStoreException {
         if (directory.findContainer(entry.container().ref()).isEmpty()) {
             return Optional.of("the bucket does not exist here");
         }
@@ -71,7 +71,7 @@ final class MetadataConflicts {
     private boolean isUnchanged(Entry entry) throws ObjectStoreException {
         ContainerRef container = entry.container().ref();
         // The change log reaches back to the latest failover only.
-        if (directory.stream().standing(container).epochs().getLast().first() != entry.change().position() + 1) {
+        if (directory.stream().replicationState(container).epochs().getLast().first() != entry.change().position() + 1) {
             return false;
         }
         if (!unchanged.containsKey(container)) {
@@ -83,15 +83,15 @@ final class MetadataConflicts {
     private Set<VersionId> readLog(ContainerRef container) throws ObjectStoreException {
         Set<VersionId> left = new HashSet<>(versions);
         long after = 0;
-        while (directory.changeLog().read(Section.SINCE_CHOSEN, container, after,
-                PAGE) instanceof Feed.Changes<Change>(var changes)) {
+        while (directory.changeLog().read(Section.SINCE_FAILOVER_FOLLOWER, container, after,
+                PAGE_SIZE) instanceof Feed.Changes<Change>(var changes)) {
             for (Change change : changes) {
                 if (METADATA.contains(change.kind()) && !change.origin().by().equals(DivergentChange.ORIGIN)) {
                     left.remove(change.slot().map(ChangeLog.Slot::version).orElse(VersionId.NULL));
                 }
                 after = change.position();
             }
-            if (changes.size() < PAGE) {
+            if (changes.size() < PAGE_SIZE) {
                 return left;
             }
         }

@@ -12,7 +12,7 @@ import io.spillway.cluster.registry.SealedSites.Site;
 
 /** Decorates an authoriser to refuse writes at the secondary. */
 public final class SiteAuthoriser implements Authoriser {
-    private static final Duration SOON = Duration.ofSeconds(1);
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(1);
 
     private final Authoriser next;
     private final Function<NamespaceName, Optional<Site>> site;
@@ -23,7 +23,7 @@ public final class SiteAuthoriser implements Authoriser {
     }
 
     @Override
-    public void authorise(RequestContext context, Action action, Resource resource, Stored stored)
+    public void authorise(RequestContext context, Action action, Resource resource, ResourceState stored)
             throws ObjectStoreException {
         next.authorise(context, action, resource, stored);
         Optional<Site> other = action.isRead() ? Optional.empty() : site.apply(resource.owner().namespace());
@@ -34,9 +34,9 @@ public final class SiteAuthoriser implements Authoriser {
                 }
                 case HANDS_OVER -> throw new ObjectStoreException.Unavailable(
                         "a failover between this site and site " + other.get().name() + " is in progress",
-                        SOON);
-                case RESTORED -> throw new ObjectStoreException.Unavailable(SiteRoles.restored(other.get()), SOON);
-                case FOLLOWS -> throw ObjectStoreException.ReadOnly.follows("site " + other.get().name());
+                        RETRY_AFTER);
+                case RESTORED -> throw new ObjectStoreException.Unavailable(SiteRoles.restoredMessage(other.get()), RETRY_AFTER);
+                case FOLLOWS -> throw ObjectStoreException.ReadOnly.secondarySite("site " + other.get().name());
             }
         }
     }

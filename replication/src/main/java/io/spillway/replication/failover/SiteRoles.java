@@ -37,72 +37,72 @@ import org.slf4j.LoggerFactory;
  */
 public final class SiteRoles {
     private static final Logger LOG = LoggerFactory.getLogger(SiteRoles.class);
-    private static final String BOTH_WRITE = "split brain: both sites are primary. On the site that should stay primary, run: spillway site promote"
+    private static final String SPLIT_BRAIN_MESSAGE = "split brain: both sites are primary. On the site that should stay primary, run: spillway site promote"
             + " --lost. The other becomes the secondary and keeps its divergent writes";
     /** Client writes get 503 during a switchover. */
-    static final Duration HANDING_OVER = Duration.ofSeconds(60);
+    static final Duration SWITCHOVER_TIMEOUT = Duration.ofSeconds(60);
     /** How long a promotion waits for a peer that has been silent. */
-    public static final Duration ASKING = Duration.ofSeconds(3);
+    public static final Duration PEER_PROBE_TIMEOUT = Duration.ofSeconds(3);
     /** A message may arrive this long after its sender was killed. */
-    private static final Duration ON_THE_WAY = Duration.ofMillis(500);
+    private static final Duration MAX_MESSAGE_DELAY = Duration.ofMillis(500);
     /** The recovery point is persisted at this interval, and kept in memory in between. */
-    private static final Duration NOTE_COMPLETE = Duration.ofSeconds(10);
+    private static final Duration RECOVERY_POINT_SAVE_INTERVAL = Duration.ofSeconds(10);
 
-    private final SiteContext members;
+    private final SiteContext siteContext;
     private final SealedSites sites;
     private final DirectoryStream stream;
     private final Replicator replicator;
     private final DivergentWrites leftBehind;
     private final TargetClaims claims;
     private final SiteTimeline timeline;
-    private final Duration silence;
-    private final Instant sure;
-    private volatile boolean greeted;
-    private volatile boolean settled;
-    private volatile Optional<Wish> wish = Optional.empty();
+    private final Duration peerTimeout;
+    private final Instant confirmationDeadline;
+    private volatile boolean roleConfirmed;
+    private volatile boolean roleApplied;
+    private volatile Optional<Wish> switchoverRequest = Optional.empty();
     /** When the wait for the peer to step down began. */
-    private volatile Instant asked = Instant.EPOCH;
-    private volatile Optional<Finding> finding = Optional.empty();
-    private volatile @Nullable Instant heard;
-    private volatile Instant complete;
-    private volatile long othersEpoch;
-    private volatile boolean otherFollows;
-    private volatile boolean otherWrites;
+    private volatile Instant requestedAt = Instant.EPOCH;
+    private volatile Optional<Finding> switchoverResult = Optional.empty();
+    private volatile @Nullable Instant lastContact;
+    private volatile Instant recoveryPoint;
+    private volatile long peerEpoch;
+    private volatile boolean peerIsSecondary;
+    private volatile boolean peerIsPrimary;
     private volatile boolean closed;
     /** Whether the peer may hold an offer of the next epoch, which it could accept at any time. */
     private volatile boolean offered;
-    private volatile Instant sealed;
+    private volatile Instant switchoverStartedAt;
 
     /**
-     * @param silence the time after which the peer counts as unreachable
-     * @param doubt how long the stored roles count as unconfirmed, unless the peer responds earlier
+     * @param peerTimeout the time after which the peer counts as unreachable
+     * @param confirmationTimeout how long the stored roles count as unconfirmed, unless the peer responds earlier
      */
-    public SiteRoles(SiteContext members, Site site, Replicator replicator, DivergentWrites leftBehind,
-            TargetClaims claims, SiteTimeline timeline, Duration silence, Duration doubt) {
-        this.members = members;
-        this.sites = members.sites();
-        this.stream = members.directory().stream();
+    public SiteRoles(SiteContext siteContext, Site site, Replicator replicator, DivergentWrites leftBehind,
+            TargetClaims claims, SiteTimeline timeline, Duration peerTimeout, Duration confirmationTimeout) {
+        this.siteContext = siteContext;
+        this.sites = siteContext.sites();
+        this.stream = siteContext.directory().stream();
         this.replicator = replicator;
         this.leftBehind = leftBehind;
         this.claims = claims;
         this.timeline = timeline;
-        this.silence = silence;
-        this.sure = members.clock().instant().plus(doubt);
-        this.settled = doubt.isZero();
-        this.complete = site.complete();
+        this.peerTimeout = peerTimeout;
+        this.confirmationDeadline = siteContext.clock().instant().plus(confirmationTimeout);
+        this.roleApplied = confirmationTimeout.isZero();
+        this.recoveryPoint = site.complete();
         this.offered = site.role() == Role.HANDS_OVER;
-        this.sealed = members.clock().instant();
+        this.switchoverStartedAt = siteContext.clock().instant();
     }
 
     /** Returns why a restored site rejects writes, and what the operator can do. */
-    public static String restored(Site other) {
+    public static String restoredMessage(Site other) {
         return "this site was restored from a backup, and site " + other.name()
                 + " may have newer data. If that one is right, fail over to it; run there: spillway site promote"
                 + " --lost. If this one is right, unpair the sites; run here: spillway site remove";
     }
 
     /** Truncates a time for display. */
-    public static Instant second(Instant time) {
+    public static Instant truncateToSeconds(Instant time) {
         return time.truncatedTo(ChronoUnit.SECONDS);
     }
 
@@ -114,126 +114,126 @@ public final class SiteRoles {
      * Returns the peer site, with this site's effective role. A primary accepts writes only once all its buckets do,
      * and once the peer, which may have been promoted meanwhile, has responded or timed out.
      */
-    public Optional<Site> acting() {
+    public Optional<Site> effectiveSite() {
         return sites.find().map(site -> site.role() == Role.WRITES
-                && !(settled && (greeted || !members.clock().instant().isBefore(sure)))
-                        ? site.in(Role.HANDS_OVER, site.epoch())
+                && !(roleApplied && (roleConfirmed || !siteContext.clock().instant().isBefore(confirmationDeadline)))
+                        ? site.withRole(Role.HANDS_OVER, site.epoch())
                         : site);
     }
 
     /** Returns the time of the last contact with the peer in this session. */
-    public Optional<Instant> heard() {
-        return Optional.ofNullable(heard);
+    public Optional<Instant> lastContact() {
+        return Optional.ofNullable(lastContact);
     }
 
-    public void hearNow() {
-        heard = members.clock().instant();
+    public void recordContact() {
+        lastContact = siteContext.clock().instant();
     }
 
     /** Records that the peer is a secondary: only a secondary polls for requests, or sends none for a long time. */
-    public void hearFollower() {
-        otherFollows = true;
+    public void markPeerSecondary() {
+        peerIsSecondary = true;
     }
 
-    public boolean isThere() {
-        return heard().filter(members.clock().instant().minus(silence)::isBefore).isPresent();
+    public boolean isPeerReachable() {
+        return lastContact().filter(siteContext.clock().instant().minus(peerTimeout)::isBefore).isPresent();
     }
 
     /** Returns the time up to which the secondary has every change, except late objects. */
-    public Instant complete() {
-        return complete;
+    public Instant recoveryPoint() {
+        return recoveryPoint;
     }
 
-    public void completeUpTo(Instant time) {
-        complete = time;
+    public void setRecoveryPoint(Instant time) {
+        recoveryPoint = time;
     }
 
 
     /** Handles the peer's response to a heartbeat or offer, and demotes this site if the peer's epoch is higher. */
-    public Message.Heard hear(Answered answer) throws IOException, ObjectStoreException {
+    public Message.Heard handle(Answered answer) throws IOException, ObjectStoreException {
         if (!(answer instanceof Message.Heard other)) {
             throw new IOException(answer instanceof Message.Failed(String reason)
                     ? reason
                     : "the other site answered " + answer);
         }
-        replicator.levelThere(other.level().orElse(FormatLevel.BASE.number()));
-        othersEpoch = other.epoch();
-        otherFollows = other.role() == Role.FOLLOWS;
-        otherWrites = other.role() == Role.WRITES;
-        leftBehind.countThere(other.left());
-        leftBehind.changes().countAtPeer(other.changes());
+        replicator.setPeerLevel(other.level().orElse(FormatLevel.BASE.number()));
+        peerEpoch = other.epoch();
+        peerIsSecondary = other.role() == Role.FOLLOWS;
+        peerIsPrimary = other.role() == Role.WRITES;
+        leftBehind.setPeerCount(other.left());
+        leftBehind.changes().setPeerCount(other.changes());
         if (other.marks().isPresent()) {
             timeline.compare(other.marks().get(), site().role());
         }
         // A diverged primary must not displace this site, whatever epoch it has drawn.
         if (other.epoch() > site().epoch() && other.marks().map(timeline::isSound).orElse(true)) {
-            follow(other.epoch());
+            becomeSecondary(other.epoch());
         }
-        greeted = true;
+        roleConfirmed = true;
         timeline.requireUndiverged();
-        if (!otherFollows && site().role() == Role.WRITES) {
-            throw new IOException(BOTH_WRITE);
+        if (!peerIsSecondary && site().role() == Role.WRITES) {
+            throw new IOException(SPLIT_BRAIN_MESSAGE);
         }
         return other;
     }
 
     /** Returns the alarm text if either site was reverted or cloned. */
     public Optional<String> divergence() {
-        return sites.find().flatMap(site -> timeline.problem(site.role(), complete));
+        return sites.find().flatMap(site -> timeline.problem(site.role(), recoveryPoint));
     }
 
     /** Returns the alarm text if both sites are primary in the same epoch. */
-    public Optional<String> split() {
-        return sites.find().filter(site -> site.role() == Role.WRITES && otherWrites && site.epoch() == othersEpoch)
-                .map(_ -> BOTH_WRITE);
+    public Optional<String> splitBrain() {
+        return sites.find().filter(site -> site.role() == Role.WRITES && peerIsPrimary && site.epoch() == peerEpoch)
+                .map(_ -> SPLIT_BRAIN_MESSAGE);
     }
 
-    public Message.Heard hear(Message.Beat beat) throws IOException, ObjectStoreException {
+    public Message.Heard handle(Message.Beat beat) throws IOException, ObjectStoreException {
         Site site = site();
-        othersEpoch = beat.epoch();
+        peerEpoch = beat.epoch();
         if (beat.marks().isPresent()) {
             if (!timeline.accept(beat.marks().get())) {
-                return answer();
+                return heartbeatResponse();
             }
             timeline.compare(beat.marks().get(), site.role());
         }
-        beat.finding().ifPresent(this::hear);
-        otherFollows = beat.role() == Role.FOLLOWS;
-        otherWrites = beat.role() == Role.WRITES;
+        beat.finding().ifPresent(this::handle);
+        peerIsSecondary = beat.role() == Role.FOLLOWS;
+        peerIsPrimary = beat.role() == Role.WRITES;
         if (beat.epoch() > site.epoch() && beat.role() == Role.WRITES) {
-            follow(beat.epoch());
-        } else if (site.role() == Role.FOLLOWS && beat.epoch() == site.epoch() && beat.complete().isAfter(complete)
+            becomeSecondary(beat.epoch());
+        } else if (site.role() == Role.FOLLOWS && beat.epoch() == site.epoch() && beat.complete().isAfter(recoveryPoint)
                 && beat.marks().map(timeline::isAwareOfRevert).orElse(true)) {
-            complete = beat.complete();
-            if (complete.isAfter(site.complete().plus(NOTE_COMPLETE))) {
-                sites.change(same -> same.completeUpTo(complete));
+            recoveryPoint = beat.complete();
+            if (recoveryPoint.isAfter(site.complete().plus(RECOVERY_POINT_SAVE_INTERVAL))) {
+                sites.update(same -> same.completeUpTo(recoveryPoint));
             }
         }
-        greeted = true;
-        return answer();
+        roleConfirmed = true;
+        return heartbeatResponse();
     }
 
-    private synchronized void hear(Finding other) {
-        if (wish.filter(mine -> mine.number() == other.wish()).isPresent()) {
-            finding = Optional.of(other);
-            asked = other.proof().isPresent() ? asked : members.clock().instant();
-            wish = other.refusal().isPresent() ? Optional.empty() : wish;
+    private synchronized void handle(Finding other) {
+        if (switchoverRequest.filter(mine -> mine.number() == other.wish()).isPresent()) {
+            switchoverResult = Optional.of(other);
+            requestedAt = other.proof().isPresent() ? requestedAt : siteContext.clock().instant();
+            switchoverRequest = other.refusal().isPresent() ? Optional.empty() : switchoverRequest;
         }
     }
 
-    public Message.Heard hear(Message.Offer offer) throws IOException, ObjectStoreException {
+    public Message.Heard handle(Message.Offer offer) throws IOException, ObjectStoreException {
         Site site = site();
         if (site.role() == Role.FOLLOWS && offer.epoch() > site.epoch()) {
-            takeOver(offer.epoch());
+            becomePrimary(offer.epoch());
         }
-        return answer();
+        return heartbeatResponse();
     }
 
-    private Message.Heard answer() throws IOException {
+    private Message.Heard heartbeatResponse() throws IOException {
         Site site = site();
-        return new Message.Heard(site.role(), site.epoch(), wish, leftBehind.counted(),
-                members.targets().fingerprints(), Optional.of(members.directory().levels().current().number()),
-                Optional.of(leftBehind.changes().local()), timeline.marks());
+        return new Message.Heard(site.role(), site.epoch(), switchoverRequest, leftBehind.localCount(),
+                siteContext.targets().fingerprints(), Optional.of(siteContext.directory().levels().current().number()),
+                Optional.of(leftBehind.changes().localCount()), timeline.marks());
     }
 
 
@@ -241,105 +241,105 @@ public final class SiteRoles {
      * Makes this site the primary. The epoch is durable before the first bucket accepts writes, and the role takes
      * effect after the last one does.
      */
-    private synchronized void takeOver(long epoch) throws IOException, ObjectStoreException {
+    private synchronized void becomePrimary(long epoch) throws IOException, ObjectStoreException {
         if (epoch <= site().epoch()) {
             return;
         }
-        claims.promoting(epoch);
-        settled = false;
-        sites.change(same -> same.in(Role.WRITES, epoch));
-        greeted = true;
+        claims.recordClaims(epoch);
+        roleApplied = false;
+        sites.update(same -> same.withRole(Role.WRITES, epoch));
+        roleConfirmed = true;
         offered = false;
-        wish = Optional.empty();
-        settle();
-        members.targets().lookAgain();
+        switchoverRequest = Optional.empty();
+        applyRole();
+        siteContext.targets().refreshOwnership();
         LOG.info("this site is now the primary, in epoch {}", epoch);
     }
 
-    private synchronized void follow(long epoch) throws IOException, ObjectStoreException {
+    private synchronized void becomeSecondary(long epoch) throws IOException, ObjectStoreException {
         if (epoch <= site().epoch()) {
             return;
         }
-        if (!settled) {
+        if (!roleApplied) {
             // Every bucket must see every role change, even one that a crash interrupted.
-            settleAll(site());
+            applyRoleToAll(site());
         }
         if (site().role() == Role.FOLLOWS) {
             // The peer stayed primary, which ends the switchover request. After a real role change, a request to switch
             // back may already be pending.
-            wish = Optional.empty();
+            switchoverRequest = Optional.empty();
         }
-        settled = false;
-        sites.change(same -> same.in(Role.FOLLOWS, epoch));
+        roleApplied = false;
+        sites.update(same -> same.withRole(Role.FOLLOWS, epoch));
         offered = false;
         LOG.info("the other site is now the primary, in epoch {}; this one is the secondary", epoch);
-        settle();
+        applyRole();
     }
 
     /** Applies the site's role to each replicated bucket, unless that is done. A crash may have interrupted it. */
-    public synchronized void settle() throws ObjectStoreException {
-        Optional<Site> site = settled ? Optional.empty() : sites.find();
+    public synchronized void applyRole() throws ObjectStoreException {
+        Optional<Site> site = roleApplied ? Optional.empty() : sites.find();
         if (site.isPresent()) {
-            settleAll(site.get());
+            applyRoleToAll(site.get());
             if (site.get().role() == Role.FOLLOWS) {
                 timeline.resolve();
             }
-            settled = true;
+            roleApplied = true;
         }
     }
 
-    private void settleAll(Site site) throws ObjectStoreException {
-        for (ContainerEntry container : replicator.chosen().containers()) {
+    private void applyRoleToAll(Site site) throws ObjectStoreException {
+        for (ContainerEntry container : replicator.replicatedBuckets().containers()) {
             try {
-                settle(container, site);
+                applyRole(container, site);
             } catch (ObjectStoreException.Damaged e) {
                 LOG.warn("bucket {} is damaged, and does not change its role with this site", container.name(), e);
             }
-            replicator.forget(container.ref());
+            replicator.resetBucket(container.ref());
         }
     }
 
-    private void settle(ContainerEntry container, Site site) throws ObjectStoreException {
-        if (stream.keepsCopy(container.ref(), ChangeSender.FOLLOWER)) {
+    private void applyRole(ContainerEntry container, Site site) throws ObjectStoreException {
+        if (stream.isReplicaRetained(container.ref(), ChangeSender.FOLLOWER)) {
             // A retained site replica is independent of its original: the original accepts writes when its site does,
             // and the replica never does.
             return;
         }
         if (site.role() == Role.FOLLOWS
-                && (replicator.isRefused(container.ref()) || replicator.chosen().wasRefused(container))) {
-            replicator.chosen().keepOwn(container);
+                && (replicator.isRefused(container.ref()) || replicator.replicatedBuckets().wasRefused(container))) {
+            replicator.replicatedBuckets().markLocal(container);
         }
-        if (site.role() == Role.FOLLOWS && replicator.chosen().isOwn(container)) {
+        if (site.role() == Role.FOLLOWS && replicator.replicatedBuckets().isLocal(container)) {
             return;
         }
         boolean writing = stream.isWriting(container.ref());
         // A bucket that was never fully replicated stays read-only until the peer returns and completes it.
-        if (site.role() == Role.WRITES && !writing && stream.standing(container.ref()).whole()) {
+        if (site.role() == Role.WRITES && !writing && stream.replicationState(container.ref()).whole()) {
             stream.startWriting(container.ref(), site.epoch(), Optional.of(ChangeSender.FOLLOWER));
         } else if (site.role() == Role.FOLLOWS) {
-            boolean told = stream.isFollowed(container.ref(), ChangeSender.FOLLOWER);
-            if (writing && (told || members.isChosen(site, site.buckets(), container))) {
+            boolean replicated = stream.isFollowed(container.ref(), ChangeSender.FOLLOWER);
+            if (writing && (replicated || siteContext.isSelected(site, site.buckets(), container))) {
                 stream.stopWriting(container.ref());
             }
-            if (told && timeline.hasDiverged()) {
-                leftBehind.leaveUnacknowledged(container.ref(), writing);
+            if (replicated && timeline.hasDiverged()) {
+                leftBehind.setAsideUnacknowledged(container.ref(), writing);
             }
-            if (!told && !stream.isWriting(container.ref()) && (isOwn(stream.standing(container.ref()))
-                    || writing && stream.standing(container.ref()).position() == 0)) {
-                leftBehind.leave(container.ref());
+            if (!replicated && !stream.isWriting(container.ref()) && (wasLastWriter(stream.replicationState(container.ref()))
+                    || writing && stream.replicationState(container.ref()).position() == 0)) {
+                leftBehind.setAsideAll(container.ref());
             }
         }
     }
 
     /** Returns whether the container has changes and its latest epoch belongs to this site. */
-    public boolean isOwn(Standing standing) {
-        return standing.position() > 0 && standing.epochs().getLast().site().equals(members.self());
+    public boolean wasLastWriter(Standing standing) {
+        return standing.position() > 0 && standing.epochs().getLast().site().equals(siteContext.self());
     }
 
     /** Stops accepting writes, in preparation for a switchover to the peer. */
-    public synchronized void seal() {
-        sealed = members.clock().instant();
-        sites.change(same -> same.role() == Role.WRITES ? same.in(Role.HANDS_OVER, same.epoch()) : same);
+    public synchronized void beginSwitchover() {
+        switchoverStartedAt = siteContext.clock().instant();
+        sites.update(same -> same.role() == Role.WRITES ? same.withRole(Role.HANDS_OVER, same.epoch()) : same);
     }
 
     /**
@@ -348,42 +348,42 @@ public final class SiteRoles {
      */
     public void handOver(Link link) throws IOException, ObjectStoreException {
         long next = site().epoch() + 1;
-        Instant end = sealed.plus(HANDING_OVER);
+        Instant end = switchoverStartedAt.plus(SWITCHOVER_TIMEOUT);
         try {
             // After a restart, the peer may already be the primary.
-            Message.Heard _ = hear(link.say(beat(Optional.empty())));
+            Message.Heard _ = handle(link.send(newHeartbeat(Optional.empty())));
             if (site().role() == Role.HANDS_OVER) {
-                replicator.sendRest(site(), end);
-                if (offers(next)) {
-                    Message.Heard _ = hear(link.say(new Message.Offer(next)));
+                replicator.drainForSwitchover(site(), end);
+                if (recordOffer(next)) {
+                    Message.Heard _ = handle(link.send(new Message.Offer(next)));
                 }
             }
         } catch (IOException | ObjectStoreException e) {
-            if (members.clock().instant().isAfter(end) && site().role() == Role.HANDS_OVER) {
-                keep(link, next, e);
+            if (siteContext.clock().instant().isAfter(end) && site().role() == Role.HANDS_OVER) {
+                abortSwitchover(link, next, e);
             }
             throw e;
         }
     }
 
     /** Returns whether the offer may still be sent. An operator may have promoted this site again meanwhile. */
-    private synchronized boolean offers(long epoch) throws IOException {
+    private synchronized boolean recordOffer(long epoch) throws IOException {
         offered = site().role() == Role.HANDS_OVER && site().epoch() < epoch;
         return offered;
     }
 
     /** @param found the result of the peer's switchover request */
-    public Message.Beat beat(Optional<Finding> found) throws IOException, ObjectStoreException {
+    public Message.Beat newHeartbeat(Optional<Finding> found) throws IOException, ObjectStoreException {
         Site site = site();
-        return new Message.Beat(members.self(), site.role(), site.epoch(), complete, found, timeline.advance());
+        return new Message.Beat(siteContext.self(), site.role(), site.epoch(), recoveryPoint, found, timeline.advance());
     }
 
     /** Aborts a switchover and stays primary. If the peer may hold an offer, it must acknowledge this first. */
-    private void keep(Link link, long epoch, Exception reason) throws IOException, ObjectStoreException {
+    private void abortSwitchover(Link link, long epoch, Exception reason) throws IOException, ObjectStoreException {
         if (offered) {
             Answered answer;
             try {
-                answer = link.say(new Message.Beat(members.self(), Role.WRITES, epoch, complete, Optional.empty(),
+                answer = link.send(new Message.Beat(siteContext.self(), Role.WRITES, epoch, recoveryPoint, Optional.empty(),
                         timeline.marks()));
             } catch (IOException e) {
                 throw new IOException("the other site stopped answering during the failover: " + e.getMessage()
@@ -392,11 +392,11 @@ public final class SiteRoles {
             if (!(answer instanceof Message.Heard(Role role, long there, Optional<Wish> _, long _, var _, var _, var _, var _)
                     && role == Role.FOLLOWS
                     && there == epoch)) {
-                Message.Heard _ = hear(answer);
+                Message.Heard _ = handle(answer);
                 return;
             }
         }
-        takeOver(epoch);
+        becomePrimary(epoch);
         throw new IOException("this site remains the primary: " + reason.getMessage(), reason);
     }
 
@@ -410,129 +410,129 @@ public final class SiteRoles {
         timeline.requireUndiverged();
         if (lost) {
             try {
-                choose(isTalking());
+                forcePromotion(isPeerAlive());
             } catch (ObjectStoreException e) {
                 throw new IOException(e.getMessage(), e);
             }
         } else {
-            requireFollows();
+            requireSecondary();
         }
-        return await(Terms.NOW);
+        return awaitPromotion(Terms.NOW);
     }
 
     /** Promotes this site once verification finds no difference between the sites. */
     public VerificationReport failBack() throws IOException {
         requireNotRestored();
-        requireFollows();
-        Site _ = await(Terms.AFTER_COMPARISON);
-        return finding.flatMap(Finding::proof)
+        requireSecondary();
+        Site _ = awaitPromotion(Terms.AFTER_COMPARISON);
+        return switchoverResult.flatMap(Finding::proof)
                 .orElseThrow(() -> new IOException("this site is the primary, but the sites were not compared first"));
     }
 
     /** A restored site's objects may have lost their data, so it cannot simply resume either role. */
     private void requireNotRestored() throws IOException {
         if (site().role() == Role.RESTORED) {
-            throw new IOException(restored(site()));
+            throw new IOException(restoredMessage(site()));
         }
     }
 
-    private void requireFollows() throws IOException {
+    private void requireSecondary() throws IOException {
         if (site().role() == Role.WRITES) {
             throw new IOException("this site is already the primary");
         }
         if (timeline.hasPeerDiverged()) {
-            throw new IOException(SiteTimeline.DIVERGED_THERE);
+            throw new IOException(SiteTimeline.PEER_DIVERGED_MESSAGE);
         }
     }
 
-    private Site await(Terms terms) throws IOException {
-        ask(terms);
-        Optional<Site> writing = writing();
+    private Site awaitPromotion(Terms terms) throws IOException {
+        requestSwitchover(terms);
+        Optional<Site> writing = pollPromotion();
         while (writing.isEmpty()) {
-            if (closed || !Waits.sleep(Intervals.PAUSE)) {
+            if (closed || !Waits.sleep(Intervals.POLL)) {
                 throw new IOException("the appliance is shutting down");
             }
-            writing = writing();
+            writing = pollPromotion();
         }
         claims.await(writing.get());
         return writing.get();
     }
 
-    private synchronized void ask(Terms terms) throws IOException {
-        finding = Optional.empty();
-        wish = site().role() == Role.WRITES
+    private synchronized void requestSwitchover(Terms terms) throws IOException {
+        switchoverResult = Optional.empty();
+        switchoverRequest = site().role() == Role.WRITES
                 ? Optional.empty()
-                : Optional.of(new Wish(members.random().nextLong(), terms));
-        asked = members.clock().instant();
+                : Optional.of(new Wish(siteContext.random().nextLong(), terms));
+        requestedAt = siteContext.clock().instant();
     }
 
     /**
      * Returns whether the peer is alive right now. A primary, or a site in a switchover, sends or responds every
      * second.
      */
-    private boolean isTalking() throws IOException {
-        Instant begun = members.clock().instant();
+    private boolean isPeerAlive() throws IOException {
+        Instant begun = siteContext.clock().instant();
         boolean talking = false;
-        while (!talking && site().role() != Role.WRITES && isThere()
-                && members.clock().instant().isBefore(begun.plus(ASKING))) {
-            if (closed || !Waits.sleep(Intervals.PAUSE)) {
+        while (!talking && site().role() != Role.WRITES && isPeerReachable()
+                && siteContext.clock().instant().isBefore(begun.plus(PEER_PROBE_TIMEOUT))) {
+            if (closed || !Waits.sleep(Intervals.POLL)) {
                 throw new IOException("the appliance is shutting down");
             }
-            talking = heard().filter(begun.plus(ON_THE_WAY)::isBefore).isPresent();
+            talking = lastContact().filter(begun.plus(MAX_MESSAGE_DELAY)::isBefore).isPresent();
         }
         return talking;
     }
 
-    private synchronized void choose(boolean otherTalks) throws IOException, ObjectStoreException {
+    private synchronized void forcePromotion(boolean otherTalks) throws IOException, ObjectStoreException {
         Site site = site();
         // The peer may have accepted an offer without this site learning of it.
-        long next = Math.max(site.epoch() + (offered ? 1 : 0), othersEpoch) + 1;
+        long next = Math.max(site.epoch() + (offered ? 1 : 0), peerEpoch) + 1;
         if (site.role() == Role.WRITES) {
             // The peer may have been promoted too. The higher epoch makes it the secondary when it returns.
-            claims.promoting(next);
-            sites.change(same -> same.in(Role.WRITES, next));
-            greeted = true;
-        } else if (otherTalks && !otherFollows && !timeline.hasPeerDiverged()) {
+            claims.recordClaims(next);
+            sites.update(same -> same.withRole(Role.WRITES, next));
+            roleConfirmed = true;
+        } else if (otherTalks && !peerIsSecondary && !timeline.hasPeerDiverged()) {
             throw new IOException("the other site answers; without --lost, a planned failover loses no data");
         } else {
-            members.targets().supersedeKeys();
-            takeOver(next);
+            siteContext.targets().supersedeKeys();
+            becomePrimary(next);
         }
     }
 
     /** Returns the site once it is primary, or empty while the promotion is in progress. */
-    private synchronized Optional<Site> writing() throws IOException {
-        Optional<Site> writing = acting().filter(site -> site.role() == Role.WRITES);
-        Optional<String> refusal = writing.isPresent() ? Optional.empty() : refusal(members.clock().instant());
+    private synchronized Optional<Site> pollPromotion() throws IOException {
+        Optional<Site> writing = effectiveSite().filter(site -> site.role() == Role.WRITES);
+        Optional<String> refusal = writing.isPresent() ? Optional.empty() : refusal(siteContext.clock().instant());
         if (refusal.isPresent()) {
-            wish = Optional.empty();
+            switchoverRequest = Optional.empty();
             throw new IOException(refusal.get());
         }
         return writing;
     }
 
     private Optional<String> refusal(Instant now) throws IOException {
-        boolean over = now.isAfter(asked.plus(HANDING_OVER).plus(silence));
+        boolean over = now.isAfter(requestedAt.plus(SWITCHOVER_TIMEOUT).plus(peerTimeout));
         if (site().role() == Role.WRITES) {
             return over
                     ? Optional.of(
                             "this site has been promoted, but its buckets accept no writes yet; spillway site status says why")
                     : Optional.empty();
         }
-        if (wish.isEmpty()) {
-            Optional<String> reason = finding.flatMap(Finding::refusal);
+        if (switchoverRequest.isEmpty()) {
+            Optional<String> reason = switchoverResult.flatMap(Finding::refusal);
             return reason.isPresent()
                     ? reason
                     : Optional.of("the other site is still the primary; its spillway site status says why");
         }
-        if (isThere() && otherFollows && site().role() == Role.FOLLOWS && now.isAfter(asked.plus(ASKING))) {
+        if (isPeerReachable() && peerIsSecondary && site().role() == Role.FOLLOWS && now.isAfter(requestedAt.plus(PEER_PROBE_TIMEOUT))) {
             return Optional.of(
                     "neither site is the primary; promote the one with the right data with: spillway site promote --lost");
         }
-        if (!isThere() && now.isAfter(asked.plus(ASKING))) {
+        if (!isPeerReachable() && now.isAfter(requestedAt.plus(PEER_PROBE_TIMEOUT))) {
             return Optional
                     .of("the other site does not answer. If it is lost, run this with --lost; the writes that it accepted "
-                            + (complete.equals(Instant.EPOCH) ? "" : "after " + second(complete) + " ")
+                            + (recoveryPoint.equals(Instant.EPOCH) ? "" : "after " + truncateToSeconds(recoveryPoint) + " ")
                             + "will be missing");
         }
         return over

@@ -26,14 +26,14 @@ import org.slf4j.LoggerFactory;
  * sent everything that it has lost.
  */
 public final class SiteTimeline {
-    static final String DIVERGED_THERE = "the primary was reverted to a snapshot or cloned, and lacks changes that this site has, so replication has stopped. To continue with this site's data, run here: spillway site promote --lost";
-    private static final String DIVERGED_HERE = "the other site has changes from this one that this one does not remember, so this site was reverted to a snapshot or cloned, and replication has stopped. To catch up, run at the other site: spillway site promote --lost; later writes here are then kept as divergent writes. To continue alone with this site's data, run here: spillway site remove";
+    static final String PEER_DIVERGED_MESSAGE = "the primary was reverted to a snapshot or cloned, and lacks changes that this site has, so replication has stopped. To continue with this site's data, run here: spillway site promote --lost";
+    private static final String SELF_DIVERGED_MESSAGE = "the other site has changes from this one that this one does not remember, so this site was reverted to a snapshot or cloned, and replication has stopped. To catch up, run at the other site: spillway site promote --lost; later writes here are then kept as divergent writes. To continue alone with this site's data, run here: spillway site remove";
     /** One refused heartbeat may have been delayed, or may come from a clone beside the sound primary. */
-    private static final int REFUSALS = 4;
+    private static final int REFUSALS_BEFORE_ALARM = 4;
     private static final String ROW = "timeline";
     private static final String DIVERGED = "diverged";
     /** An idle primary draws a mark this often, which outdates its snapshots. */
-    private static final Duration HEARTBEAT = Duration.ofMinutes(1);
+    private static final Duration IDLE_MARK_INTERVAL = Duration.ofMinutes(1);
     private static final Logger LOG = LoggerFactory.getLogger(SiteTimeline.class);
 
     private final SiteContext site;
@@ -41,7 +41,7 @@ public final class SiteTimeline {
     private final AtomicBoolean sentChanges = new AtomicBoolean();
     private volatile boolean diverged;
     private volatile Optional<Instant> revertNoticed = Optional.empty();
-    private long drawn = System.nanoTime();
+    private long lastMarkAt = System.nanoTime();
     private long peerRevertedAt;
     private long resentFor;
     /** Counts heartbeats of a diverged primary since the last one of a sound primary. */
@@ -62,7 +62,7 @@ public final class SiteTimeline {
                 requireUndiverged();
             }
             try {
-                return link.say(request);
+                return link.send(request);
             } finally {
                 if (request instanceof Message.Take || request instanceof Message.Accounts) {
                     sentChanges.set(true);
@@ -75,10 +75,10 @@ public final class SiteTimeline {
     synchronized Optional<TimelineMarks> advance() throws ObjectStoreException {
         Stored own = load();
         if (isActive() && !diverged && own.sent.equals(own.acknowledged)
-                && (sentChanges.getAndSet(false) || System.nanoTime() - drawn > HEARTBEAT.toNanos())) {
-            drawn = System.nanoTime();
+                && (sentChanges.getAndSet(false) || System.nanoTime() - lastMarkAt > IDLE_MARK_INTERVAL.toNanos())) {
+            lastMarkAt = System.nanoTime();
             // Two machines that resume from one memory image may share the state of their random generators.
-            store(new Stored(new Mark(own.sent.number() + 1, site.random().nextLong() ^ drawn), own.acknowledged,
+            store(new Stored(new Mark(own.sent.number() + 1, site.random().nextLong() ^ lastMarkAt), own.acknowledged,
                     own.received, own.revertedAt));
         }
         return marks();
@@ -97,7 +97,7 @@ public final class SiteTimeline {
         boolean remembered = peer.received().equals(Mark.NONE)
                 || marks().filter(marks -> marks.remembers(peer.received())).isPresent();
         if (!remembered && role != Role.FOLLOWS) {
-            record.flag(DIVERGED, true);
+            record.setFlag(DIVERGED, true);
             diverged = true;
         } else if (isActive() && (!remembered || peer.received().equals(own.sent))) {
             // A secondary holds only what its primary holds, so it may adopt a mark that it had forgotten.
@@ -109,7 +109,7 @@ public final class SiteTimeline {
     synchronized boolean accept(TimelineMarks peer) throws ObjectStoreException {
         Stored own = load();
         if (!peer.remembers(own.received)) {
-            refusedHeartbeats = Math.min(refusedHeartbeats + 1, REFUSALS);
+            refusedHeartbeats = Math.min(refusedHeartbeats + 1, REFUSALS_BEFORE_ALARM);
             return false;
         }
         refusedHeartbeats = 0;
@@ -154,30 +154,30 @@ public final class SiteTimeline {
 
     /** Ends the divergence, once this site is the secondary and has set its own writes aside. */
     void resolve() throws ObjectStoreException {
-        record.flag(DIVERGED, false);
+        record.setFlag(DIVERGED, false);
         diverged = false;
     }
 
     synchronized boolean hasPeerDiverged() {
-        return refusedHeartbeats >= REFUSALS;
+        return refusedHeartbeats >= REFUSALS_BEFORE_ALARM;
     }
 
     void requireUndiverged() throws IOException {
         if (diverged) {
-            throw new IOException(DIVERGED_HERE);
+            throw new IOException(SELF_DIVERGED_MESSAGE);
         }
     }
 
     /** Returns the text of an alarm, given this site's role and the secondary's recovery point. */
     public Optional<String> problem(Role role, Instant recoveryPoint) {
         if (diverged) {
-            return Optional.of(DIVERGED_HERE);
+            return Optional.of(SELF_DIVERGED_MESSAGE);
         }
         if (role != Role.FOLLOWS) {
             return Optional.empty();
         }
         return hasPeerDiverged()
-                ? Optional.of(DIVERGED_THERE)
+                ? Optional.of(PEER_DIVERGED_MESSAGE)
                 : revertNoticed.filter(recoveryPoint::isBefore).map(_ -> "this site was reverted to an earlier state,"
                         + " and is catching up with the primary; do not fail over until this alarm ends");
     }
@@ -187,11 +187,11 @@ public final class SiteTimeline {
     }
 
     private Stored load() {
-        return record.find(ROW).map(text -> Cbor.parse(text, Stored.class))
+        return record.find(ROW).map(text -> Cbor.decodeBase64(text, Stored.class))
                 .orElse(new Stored(Mark.NONE, Mark.NONE, Mark.NONE, 0));
     }
 
     private void store(Stored marks) throws ObjectStoreException {
-        record.put(ROW, Optional.of(Cbor.text(marks)));
+        record.put(ROW, Optional.of(Cbor.encodeBase64(marks)));
     }
 }

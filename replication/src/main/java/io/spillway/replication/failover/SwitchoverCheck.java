@@ -14,19 +14,19 @@ import io.spillway.replication.status.VerificationReport;
 /** Verifies both sites before a planned switchover, on request. Clients keep writing meanwhile. */
 public final class SwitchoverCheck {
     /** Each pass repairs the differences that it finds, and the last pass must find none. */
-    private static final int PASSES = 3;
+    private static final int MAX_PASSES = 3;
 
-    private final Comparing comparing;
+    private final Verifier verifier;
     private final Supplier<MissingBuckets> missing;
     private final Executor threads;
     private volatile Optional<Finding> finding = Optional.empty();
 
-    public interface Comparing {
+    public interface Verifier {
         VerificationReport run() throws IOException;
     }
 
-    public SwitchoverCheck(Comparing comparing, Supplier<MissingBuckets> missing, Executor threads) {
-        this.comparing = comparing;
+    public SwitchoverCheck(Verifier verifier, Supplier<MissingBuckets> missing, Executor threads) {
+        this.verifier = verifier;
         this.missing = missing;
         this.threads = threads;
     }
@@ -39,17 +39,17 @@ public final class SwitchoverCheck {
     /**
      * Returns whether the switchover may proceed. The first call for a request starts its verification.
      *
-     * @param told the result that the peer has received; it needs the report before it becomes primary
+     * @param reported the result that the peer has received; it needs the report before it becomes primary
      */
-    public boolean allows(Optional<Wish> wish, Optional<Finding> told) {
-        if (wish.isEmpty()) {
+    public boolean allows(Optional<Wish> request, Optional<Finding> reported) {
+        if (request.isEmpty()) {
             finding = Optional.empty();
             return false;
         }
-        if (wish.get().terms() == Terms.NOW) {
+        if (request.get().terms() == Terms.NOW) {
             return true;
         }
-        long number = wish.get().number();
+        long number = request.get().number();
         if (finding.filter(known -> known.wish() == number).isEmpty()) {
             finding = Optional.of(Finding.underWay(number));
             threads.execute(() -> {
@@ -58,24 +58,24 @@ public final class SwitchoverCheck {
                 finding = finding.map(known -> known.wish() == number ? found : known);
             });
         }
-        return told.filter(known -> known.wish() == number).flatMap(Finding::proof).isPresent();
+        return reported.filter(known -> known.wish() == number).flatMap(Finding::proof).isPresent();
     }
 
     private Finding compare(long number) {
         try {
-            VerificationReport proof = comparing.run();
-            for (int i = 1; i < PASSES && proof.holds() && proof.mended() > 0; i++) {
-                proof = comparing.run();
+            VerificationReport report = verifier.run();
+            for (int i = 1; i < MAX_PASSES && report.passed() && report.mended() > 0; i++) {
+                report = verifier.run();
             }
             Optional<String> problem = missing.get().problems().findFirst();
             if (problem.isPresent()) {
                 return Finding.refusal(number, problem.get());
             }
-            if (!proof.holds()) {
+            if (!report.passed()) {
                 return Finding.refusal(number, "not all objects are fully replicated; spillway site status names them");
             }
-            return proof.mended() == 0
-                    ? new Finding(number, Optional.of(proof), Optional.empty())
+            return report.mended() == 0
+                    ? new Finding(number, Optional.of(report), Optional.empty())
                     : Finding.refusal(number,
                             "the sites differed in every comparison, which indicates a bug; the differences were"
                                     + " repaired, but please report it");

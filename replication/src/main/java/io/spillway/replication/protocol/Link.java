@@ -9,5 +9,5 @@ public interface Link {
      *
      * @throws IOException if none arrived; the peer may still have executed the request
      */
-    Message.Answered say(Message.Said message) throws IOException;
+    Message.Answered send(Message.Said message) throws IOException;
 }

@@ -17,7 +17,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.transition.SiteCopies.Copy;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier.Copy;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.Metachunk;

@@ -49,7 +49,7 @@ public final class SiteInstance implements AutoCloseable {
     public SiteInstance(String name, String provider, Optional<String> region, String cluster,
             Consumer<String> progress) throws CloudException, ProvisioningException {
         this.name = name;
-        this.machines = cloud(provider).machines(region, cluster);
+        this.machines = loadConnector(provider).machines(region, cluster);
         this.progress = progress;
     }
 
@@ -130,7 +130,7 @@ public final class SiteInstance implements AutoCloseable {
         try {
             Path archive = file.isPresent() ? file.get() : SitePackage.thisBuild(packed);
             machines.launch(name, size, new Contents(archive, SitePackage.processor(archive),
-                    SitePackage.sha256(archive), restore.isPresent() ? "" : invitation(), PORT, clients,
+                    SitePackage.sha256(archive), restore.isPresent() ? "" : newInvitation(), PORT, clients,
                     namespace.value(), region, restore), progress);
         } finally {
             Files.deleteIfExists(packed);
@@ -148,7 +148,7 @@ public final class SiteInstance implements AutoCloseable {
             if (refusal.isEmpty()) {
                 return;
             }
-            String last = last(machines, machine);
+            String last = lastConsoleLine(machines, machine);
             if (last.startsWith("failed: ") || System.nanoTime() - end > 0) {
                 throw new ProvisioningException("site " + name + " could not be paired: " + refusal.get()
                         + (last.isEmpty() ? "" : "\nConsole output: " + last)
@@ -167,8 +167,8 @@ public final class SiteInstance implements AutoCloseable {
                     + " or restore under another name");
         }
         long end = System.nanoTime() + TIMEOUT.toNanos();
-        String last = last(machines, machine);
-        while (!last.equals("restored") && !listens(machine)) {
+        String last = lastConsoleLine(machines, machine);
+        while (!last.equals("restored") && !isListening(machine)) {
             if (last.startsWith("failed: ")) {
                 cleanUp();
                 throw new ProvisioningException("the restore " + last + "\nTerminate the instance " + machine.id()
@@ -179,14 +179,14 @@ public final class SiteInstance implements AutoCloseable {
             }
             progress.accept("the machine is installing the package and restoring" + (last.isEmpty() ? "" : ": " + last));
             TimeUnit.SECONDS.sleep(POLL_SECONDS);
-            last = last(machines, machine);
+            last = lastConsoleLine(machines, machine);
         }
         cleanUp();
         return endpoint(machine);
     }
 
     /** The console lags by minutes, and the port opens only after the restore. */
-    private static boolean listens(Machine machine) {
+    private static boolean isListening(Machine machine) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(machine.address().orElseThrow(), PORT),
                     (int) TimeUnit.SECONDS.toMillis(POLL_SECONDS));
@@ -241,7 +241,7 @@ public final class SiteInstance implements AutoCloseable {
     }
 
     /** Returns the last line of console output, or an empty string, since not all credentials may read it. */
-    private static String last(RentedMachines machines, Machine machine) {
+    private static String lastConsoleLine(RentedMachines machines, Machine machine) {
         try {
             String said = machines.said(machine);
             return said.substring(said.lastIndexOf('\n') + 1);
@@ -255,14 +255,14 @@ public final class SiteInstance implements AutoCloseable {
     }
 
     /** Generates a pairing token. It is stored in the instance's user data, but is valid only once. */
-    private static String invitation() {
+    private static String newInvitation() {
         byte[] random = new byte[20];
         new SecureRandom().nextBytes(random);
         return HexFormat.of().formatHex(random);
     }
 
     /** Loads the connector of a cloud, which has a folder of its own beside the appliance's libraries. */
-    private static RentedMachines.Cloud cloud(String provider) throws ProvisioningException {
+    private static RentedMachines.Cloud loadConnector(String provider) throws ProvisioningException {
         List<URL> jars = new ArrayList<>();
         try {
             Path ours = Path.of(RentedMachines.class.getProtectionDomain().getCodeSource().getLocation().toURI());

@@ -45,7 +45,7 @@ final class AccountTables {
         return new AccountName(id.split("/", 2)[0]);
     }
 
-    private static String rest(String id) {
+    private static String nameOf(String id) {
         return id.substring(id.indexOf('/') + 1);
     }
 
@@ -99,7 +99,7 @@ final class AccountTables {
         @Override
         public void write(NamespaceName namespace, String id, Optional<String> value) throws ObjectStoreException {
             Outcome.Applied _ = directory.propose(
-                    new NamespaceCommand.LimitAccount(account(id), Limit.valueOf(rest(id)), value.map(Long::valueOf)))
+                    new NamespaceCommand.LimitAccount(account(id), Limit.valueOf(nameOf(id)), value.map(Long::valueOf)))
                     .applied();
         }
     }
@@ -114,10 +114,10 @@ final class AccountTables {
         @Override
         public Map<String, String> read(NamespaceName namespace) {
             Map<String, String> all = new HashMap<>();
-            for (SharedKey key : keys.share(namespace::contains)) {
+            for (SharedKey key : keys.exportKeys(namespace::contains)) {
                 KeyEntry entry = key.entry();
                 all.put(entry.account() + "/" + entry.id(),
-                        Cbor.text(new SharedKey(new KeyEntry(entry.id(), entry.account(), entry.rights(), Instant.EPOCH,
+                        Cbor.encodeBase64(new SharedKey(new KeyEntry(entry.id(), entry.account(), entry.rights(), Instant.EPOCH,
                                 entry.expires().map(end -> end.truncatedTo(ChronoUnit.MILLIS)),
                                 entry.stopped().map(end -> end.truncatedTo(ChronoUnit.MILLIS))), key.secret())));
             }
@@ -126,12 +126,12 @@ final class AccountTables {
 
         @Override
         public void write(NamespaceName namespace, String id, Optional<String> value) {
-            keys.adopt(account(id), rest(id), value.map(text -> Cbor.parse(text, SharedKey.class)));
+            keys.applyReplicatedKey(account(id), nameOf(id), value.map(text -> Cbor.decodeBase64(text, SharedKey.class)));
         }
 
         @Override
         public boolean isPinned(String id) {
-            return keys.isRoot(rest(id));
+            return keys.isRoot(nameOf(id));
         }
     }
 
@@ -145,7 +145,7 @@ final class AccountTables {
         public Map<String, String> read(NamespaceName namespace) {
             Map<String, String> all = new HashMap<>();
             for (AccountName account : identities.revisions().keySet().stream().filter(namespace::contains).toList()) {
-                String rows = IdentityRows.documents(account);
+                String rows = IdentityRows.documentPrefix(account);
                 identities.intactDocuments(account).ifPresentOrElse(
                         documents -> documents.forEach((id, text) -> all.put(account + "/" + id, text)),
                         () -> directory.settingNames(rows)
@@ -157,9 +157,9 @@ final class AccountTables {
         @Override
         public void write(NamespaceName namespace, String id, Optional<String> value)
                 throws IOException, ObjectStoreException {
-            String revision = directory.texts().find(IdentityRows.REVISIONS + account(id))
+            String revision = directory.stateStore().find(IdentityRows.REVISION_PREFIX + account(id))
                     .orElse(IdentityRows.NEW_ACCOUNT);
-            if (!identities.write(account(id), revision, Map.of(rest(id), value.orElse("")))) {
+            if (!identities.write(account(id), revision, Map.of(nameOf(id), value.orElse("")))) {
                 throw new IOException("the account's IAM entities were changed meanwhile");
             }
         }
@@ -184,7 +184,7 @@ final class AccountTables {
 
         @Override
         public void write(NamespaceName namespace, String id, Optional<String> value) throws ObjectStoreException {
-            functions.adopt(id, value.orElse(""));
+            functions.applyReplicatedRow(id, value.orElse(""));
         }
     }
 
@@ -197,12 +197,12 @@ final class AccountTables {
 
         @Override
         public Map<String, String> read(NamespaceName namespace) {
-            return read(namespace, outline(namespace).keySet());
+            return read(namespace, readComparableValues(namespace).keySet());
         }
 
         @Override
         public void write(NamespaceName namespace, String id, Optional<String> value) throws ObjectStoreException {
-            functions.adopt(id, value.orElse(""));
+            functions.applyReplicatedRow(id, value.orElse(""));
         }
 
         @Override
@@ -211,7 +211,7 @@ final class AccountTables {
         }
 
         @Override
-        public Map<String, String> outline(NamespaceName namespace) {
+        public Map<String, String> readComparableValues(NamespaceName namespace) {
             return rows(functions, namespace).filter(SealedFunctions::isModule)
                     .collect(Collectors.toMap(name -> name, _ -> ""));
         }

@@ -40,18 +40,18 @@ final class SettingsExchange {
     static final String CONFIGURATION = "configuration/";
     static final String EXEMPTIONS = "exemptions-due";
     /** Each entry takes the receiver up to four commits, and a call has 30 seconds. */
-    private static final int BATCH = 50;
+    private static final int BATCH_SIZE = 50;
     private static final Logger LOG = LoggerFactory.getLogger(SettingsExchange.class);
 
     private final SiteContext site;
     private final SettingsReplica local;
     private final Link link;
     private final SettingsMerge merge;
-    private final Outline there;
+    private final Outline peerOutline;
     private final Map<String, String> base;
     private final List<String> queue = new ArrayList<>();
     private final List<SettingDifference> differences = new ArrayList<>();
-    private Outline here;
+    private Outline localOutline;
     private boolean refusedAny;
 
     SettingsExchange(SiteContext site, SettingsReplica local, Link link, Site peer)
@@ -61,36 +61,36 @@ final class SettingsExchange {
         this.link = link;
         long epoch = peer.epoch();
         merge = new SettingsMerge(site.self(), peer.id());
-        local.record().flag(SettingsReplica.LED, true);
-        there = ask(new SettingsMessage.Read(epoch, peer.name(), local.hasConsent()), Outline.class);
-        site.targets().completeShreds(there.shredded());
-        here = local.outline();
-        base = new HashMap<>(here.baseEpoch() > there.baseEpoch() ? here.base() : there.base());
-        if (there.led()) {
+        local.record().setFlag(SettingsReplica.WAS_PRIMARY, true);
+        peerOutline = callPeer(new SettingsMessage.Read(epoch, peer.name(), local.hasConsent()), Outline.class);
+        site.targets().completeShreds(peerOutline.shredded());
+        localOutline = local.outline();
+        base = new HashMap<>(localOutline.baseEpoch() > peerOutline.baseEpoch() ? localOutline.base() : peerOutline.base());
+        if (peerOutline.led()) {
             pull();
-        } else if (there.baseEpoch() == 0 && followsAnyBucket()) {
-            local.record().flag(EXEMPTIONS, true);
+        } else if (peerOutline.baseEpoch() == 0 && followsAnyBucket()) {
+            local.record().setFlag(EXEMPTIONS, true);
             if (epoch > 1) {
                 absorbCounters();
             }
         }
-        if (there.led() || there.baseEpoch() != epoch) {
+        if (peerOutline.led() || peerOutline.baseEpoch() != epoch) {
             Map<String, String> changes = new HashMap<>(base);
-            there.base().keySet().forEach(name -> changes.putIfAbsent(name, ABSENT));
-            if (there.baseEpoch() > 0) {
-                changes.entrySet().removeAll(there.base().entrySet());
+            peerOutline.base().keySet().forEach(name -> changes.putIfAbsent(name, ABSENT));
+            if (peerOutline.baseEpoch() > 0) {
+                changes.entrySet().removeAll(peerOutline.base().entrySet());
             }
             rebase(changes);
-            var _ = ask(new SettingsMessage.Rebase(there.ticket(), Map.of(), /* complete= */ true), Written.class);
+            var _ = callPeer(new SettingsMessage.Rebase(peerOutline.ticket(), Map.of(), /* complete= */ true), Written.class);
         }
     }
 
-    private String ours(String name) {
-        return here.digests().getOrDefault(name, ABSENT);
+    private String localDigest(String name) {
+        return localOutline.digests().getOrDefault(name, ABSENT);
     }
 
-    private String theirs(String name) {
-        return there.digests().getOrDefault(name, ABSENT);
+    private String peerDigest(String name) {
+        return peerOutline.digests().getOrDefault(name, ABSENT);
     }
 
     private String base(String name) {
@@ -98,21 +98,21 @@ final class SettingsExchange {
     }
 
     private List<String> names() {
-        return Stream.of(here.digests(), there.digests(), base).flatMap(map -> map.keySet().stream()).distinct()
-                .filter(name -> isCompared(SettingsReplica.kindOf(name)) && !there.pinned().contains(name)).sorted()
+        return Stream.of(localOutline.digests(), peerOutline.digests(), base).flatMap(map -> map.keySet().stream()).distinct()
+                .filter(name -> isCompared(SettingsReplica.kindOf(name)) && !peerOutline.pinned().contains(name)).sorted()
                 .toList();
     }
 
     private boolean isCompared(String kind) {
-        return here.kinds().contains(kind) && there.kinds().contains(kind);
+        return localOutline.kinds().contains(kind) && peerOutline.kinds().contains(kind);
     }
 
     private void pull() throws IOException, ObjectStoreException {
         List<String> unsent = new ArrayList<>();
         for (String name : names()) {
-            var verdict = here.pinned().contains(name) || isOfRemovedAccount(name)
-                    ? SettingsMerge.Verdict.keep(theirs(name))
-                    : merge.pull(local.table(name).kind(), ours(name), theirs(name), base(name));
+            var verdict = localOutline.pinned().contains(name) || isOfRemovedAccount(name)
+                    ? SettingsMerge.Verdict.keep(peerDigest(name))
+                    : merge.pull(local.table(name).kind(), localDigest(name), peerDigest(name), base(name));
             if (verdict.copy()) {
                 unsent.add(name);
             } else {
@@ -121,12 +121,12 @@ final class SettingsExchange {
         }
         // A renamed policy overlaps its predecessor, so that goes first.
         unsent.sort(Comparator
-                .comparingInt(name -> local.table(name).kind() == StateKind.POLICIES && theirs(name).equals(ABSENT)
+                .comparingInt(name -> local.table(name).kind() == StateKind.POLICIES && peerDigest(name).equals(ABSENT)
                         ? 0
-                        : rank(name, theirs(name), ours(name))));
+                        : rank(name, peerDigest(name), localDigest(name))));
         List<String> taken = new ArrayList<>(unsent);
         while (!unsent.isEmpty()) {
-            for (SettingDifference refused : take(unsent)) {
+            for (SettingDifference refused : fetchBatch(unsent)) {
                 taken.remove(refused.setting());
                 if (!refused.reason().isEmpty()) {
                     base.put(refused.setting(), SettingsMerge.CONFLICT);
@@ -134,29 +134,29 @@ final class SettingsExchange {
             }
         }
         for (String name : taken) {
-            base.put(name, theirs(name));
+            base.put(name, peerDigest(name));
             LOG.info("Merged a change that the former primary had not replicated: {}", name);
         }
-        here = local.outline();
+        localOutline = local.outline();
     }
 
     /** The secondary was the primary at some time below format level 25, when each site counted for itself. */
     private void absorbCounters() throws IOException, ObjectStoreException {
         for (String name : names()) {
             if (local.table(name).kind().site() == StateKind.Site.COUNTERS) {
-                Optional<String> counted = ask(new SettingsMessage.Fetch(List.of(name)), Values.class).values()
+                Optional<String> counted = callPeer(new SettingsMessage.Fetch(List.of(name)), Values.class).values()
                         .getFirst().text();
                 if (counted.isPresent()) {
-                    local.table(name).absorb(site.namespace(), SettingsReplica.idOf(name), counted.get());
+                    local.table(name).mergeLegacyCounters(site.namespace(), SettingsReplica.idOf(name), counted.get());
                 }
             }
         }
-        here = local.outline();
+        localOutline = local.outline();
     }
 
     private boolean isOfRemovedAccount(String name) {
-        String account = SyncRecord.entry(StateKind.ACCOUNTS, SettingsReplica.ownerOf(name));
-        return local.table(name).kind().site() == StateKind.Site.MIRRORED && ours(account).equals(ABSENT)
+        String account = SyncRecord.entryName(StateKind.ACCOUNTS, SettingsReplica.ownerOf(name));
+        return local.table(name).kind().site() == StateKind.Site.MIRRORED && localDigest(account).equals(ABSENT)
                 && !base(account).equals(ABSENT);
     }
 
@@ -165,7 +165,7 @@ final class SettingsExchange {
         Map<String, String> changes = new HashMap<>();
         for (String name : names()) {
             StateKind kind = local.table(name).kind();
-            var verdict = merge.push(kind, ours(name), theirs(name), base(name));
+            var verdict = merge.push(kind, localDigest(name), peerDigest(name), base(name));
             if (verdict.copy()) {
                 queue.add(name);
                 continue;
@@ -173,7 +173,7 @@ final class SettingsExchange {
             if (!verdict.base().equals(base(name))) {
                 changes.put(name, verdict.base());
             }
-            if (kind.site().isSetting() && !ours(name).equals(theirs(name))) {
+            if (kind.site().isSetting() && !localDigest(name).equals(peerDigest(name))) {
                 difference(name, verdict.base()).ifPresent(differences::add);
             }
         }
@@ -181,19 +181,19 @@ final class SettingsExchange {
                 .forEach(kind -> differences.add(new SettingDifference(kind + "*",
                         "one site cannot read them; see spillway status at both, and check that they run the same release",
                         true)));
-        there.retained().forEach(name -> differences.add(new SettingDifference(name,
+        peerOutline.retained().forEach(name -> differences.add(new SettingDifference(name,
                 "the secondary keeps what it has received, because it has used this target; to lock it out, replace the credentials at the provider",
                 false)));
-        here.features().stream().filter(feature -> !there.features().contains(feature)).sorted()
+        localOutline.features().stream().filter(feature -> !peerOutline.features().contains(feature)).sorted()
                 .forEach(feature -> differences
                         .add(new SettingDifference(CONFIGURATION + feature,
                                 "set it in the secondary's configuration too", true)));
         rebase(changes);
-        queue.sort(Comparator.comparingInt(name -> rank(name, ours(name), theirs(name))));
+        queue.sort(Comparator.comparingInt(name -> rank(name, localDigest(name), peerDigest(name))));
     }
 
     private Optional<SettingDifference> difference(String name, String settled) {
-        if (ours(name).equals(SettingsMerge.UNREADABLE)) {
+        if (localDigest(name).equals(SettingsMerge.UNREADABLE)) {
             return Optional.of(SettingsReplica.damaged(name));
         }
         if (settled.equals(SettingsMerge.CONFLICT)) {
@@ -206,8 +206,8 @@ final class SettingsExchange {
                     true));
         }
         return Optional.of(overridden(name,
-                theirs(name).equals(ABSENT) ? "the secondary has removed it" : "the secondary has its own"))
-                .filter(_ -> !ours(name).equals(ABSENT));
+                peerDigest(name).equals(ABSENT) ? "the secondary has removed it" : "the secondary has its own"))
+                .filter(_ -> !localDigest(name).equals(ABSENT));
     }
 
     private SettingDifference overridden(String name, String reason) {
@@ -226,7 +226,7 @@ final class SettingsExchange {
                 return false;
             }
             large |= module;
-            for (SettingDifference refused : send(queue)) {
+            for (SettingDifference refused : sendBatch(queue)) {
                 if (refused.blocking()) {
                     refusedAny = true;
                     differences.add(refused);
@@ -235,10 +235,10 @@ final class SettingsExchange {
                 }
             }
         }
-        var report = new SettingsMessage.Report(there.ticket(), differences.stream()
+        var report = new SettingsMessage.Report(peerOutline.ticket(), differences.stream()
                 .sorted(Comparator.comparing(difference -> !difference.blocking())).limit(MAX_REPORTED).toList());
-        var _ = ask(report, Written.class);
-        local.keep(report);
+        var _ = callPeer(report, Written.class);
+        local.saveReport(report);
         return true;
     }
 
@@ -248,13 +248,13 @@ final class SettingsExchange {
 
     /** Gives both sites one site's entry, and returns the refusals. */
     List<SettingDifference> resolve(String name, SettingsSync.Side keep) throws IOException, ObjectStoreException {
-        if (!names().contains(name) || ours(name).equals(theirs(name))
+        if (!names().contains(name) || localDigest(name).equals(peerDigest(name))
                 || !local.table(name).kind().site().isSetting()) {
             throw new IOException(
                     "no setting \"" + name + "\" differs between the sites; see: spillway site settings list");
         }
         List<String> one = new ArrayList<>(List.of(name));
-        return keep == SettingsSync.Side.PRIMARY ? send(one) : take(one);
+        return keep == SettingsSync.Side.PRIMARY ? sendBatch(one) : fetchBatch(one);
     }
 
     /**
@@ -275,24 +275,24 @@ final class SettingsExchange {
     }
 
     /** Sends the first of these entries, removes them from the list, and returns the refusals. */
-    private List<SettingDifference> send(List<String> names) throws IOException {
+    private List<SettingDifference> sendBatch(List<String> names) throws IOException {
         List<Value> values = local.fetch(batch(names)).values();
-        Written written = ask(new SettingsMessage.Write(there.ticket(), values, expected(values, this::theirs)),
+        Written written = callPeer(new SettingsMessage.Write(peerOutline.ticket(), values, expected(values, this::peerDigest)),
                 Written.class);
         names.subList(0, values.size()).clear();
         return written.refused();
     }
 
     /** Fetches the first of these entries from the secondary, removes them from the list, and returns the refusals. */
-    private List<SettingDifference> take(List<String> names) throws IOException, ObjectStoreException {
-        List<Value> values = ask(new SettingsMessage.Fetch(batch(names)), Values.class).values();
+    private List<SettingDifference> fetchBatch(List<String> names) throws IOException, ObjectStoreException {
+        List<Value> values = callPeer(new SettingsMessage.Fetch(batch(names)), Values.class).values();
         names.subList(0, values.size()).clear();
-        return local.write(values, expected(values, this::ours)).refused();
+        return local.write(values, expected(values, this::localDigest)).refused();
     }
 
     private static List<String> batch(List<String> names) {
         return names.stream().takeWhile(name -> name.startsWith(SettingsReplica.kindOf(names.getFirst())))
-                .limit(BATCH).toList();
+                .limit(BATCH_SIZE).toList();
     }
 
     private static Map<String, String> expected(List<Value> values, UnaryOperator<String> digest) {
@@ -300,8 +300,8 @@ final class SettingsExchange {
     }
 
     private void rebase(Map<String, String> changes) throws IOException {
-        for (var batch : changes.entrySet().stream().gather(Gatherers.windowFixed(BATCH)).toList()) {
-            var _ = ask(new SettingsMessage.Rebase(there.ticket(),
+        for (var batch : changes.entrySet().stream().gather(Gatherers.windowFixed(BATCH_SIZE)).toList()) {
+            var _ = callPeer(new SettingsMessage.Rebase(peerOutline.ticket(),
                     batch.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)),
                     /* complete= */ false), Written.class);
         }
@@ -319,8 +319,8 @@ final class SettingsExchange {
                 });
     }
 
-    private <T extends SettingsMessage> T ask(SettingsMessage request, Class<T> type) throws IOException {
-        Message.Answered answer = link.say(new Message.Settings(request));
+    private <T extends SettingsMessage> T callPeer(SettingsMessage request, Class<T> type) throws IOException {
+        Message.Answered answer = link.send(new Message.Settings(request));
         if (answer instanceof Message.Settings(SettingsMessage body) && type.isInstance(body)) {
             return type.cast(body);
         }

@@ -47,7 +47,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /** This site's replicated settings as named entries. The secondary answers the primary with it; {@link SettingsSync} decides. */
 public final class SettingsReplica {
     static final String CONSENT = "consent";
-    static final String LED = "led";
+    static final String WAS_PRIMARY = "led";
     private static final String EPOCH = "epoch";
     private static final String REPORT = "report";
     private static final int BATCH_CHARACTERS = 512 << 10;
@@ -73,7 +73,7 @@ public final class SettingsReplica {
         this.key = new SecretKeySpec(("settings " + peer.secret().reveal()).getBytes(UTF_8), "HmacSHA256");
         Stream.concat(AccountTables.of(site).stream(), site.settings().tables().stream())
                 .sorted(Comparator.comparing(StateTable::kind))
-                .forEach(table -> tables.put(SyncRecord.entry(table.kind(), ""), table));
+                .forEach(table -> tables.put(SyncRecord.entryName(table.kind(), ""), table));
     }
 
     SyncRecord record() {
@@ -106,8 +106,8 @@ public final class SettingsReplica {
     }
 
     Set<String> ids(StateKind kind) {
-        return Optional.ofNullable(tables.get(SyncRecord.entry(kind, "")))
-                .map(table -> table.outline(namespace).keySet()).orElse(Set.of());
+        return Optional.ofNullable(tables.get(SyncRecord.entryName(kind, "")))
+                .map(table -> table.readComparableValues(namespace).keySet()).orElse(Set.of());
     }
 
     /** Returns the replicated kinds, each as {@code KIND/}. */
@@ -120,7 +120,7 @@ public final class SettingsReplica {
         return record.has(CONSENT);
     }
 
-    public synchronized SettingsMessage answer(SettingsMessage request) throws IOException, ObjectStoreException {
+    public synchronized SettingsMessage handle(SettingsMessage request) throws IOException, ObjectStoreException {
         site.directory().levels().require(FormatLevel.V25, "Replicating settings");
         switch (request) {
             case SettingsMessage.Read(long epoch, String name, boolean consent) -> {
@@ -129,9 +129,9 @@ public final class SettingsReplica {
                 ticketEpoch = epoch;
                 record.put(SyncRecord.OWN_NAME, Optional.of(name));
                 if (!consent && hasConsent()) {
-                    forgetCredentials();
+                    deleteReceivedCredentials();
                 }
-                record.flag(CONSENT, consent);
+                record.setFlag(CONSENT, consent);
                 return outline();
             }
             case SettingsMessage.Fetch(List<String> names) -> {
@@ -148,12 +148,12 @@ public final class SettingsReplica {
                 }
                 if (complete) {
                     record.put(EPOCH, Optional.of(Long.toString(ticketEpoch)));
-                    record.flag(LED, false);
+                    record.setFlag(WAS_PRIMARY, false);
                 }
             }
             case SettingsMessage.Report report -> {
                 requireTicket(report.ticket());
-                keep(report);
+                saveReport(report);
             }
             case Outline _,Values _,Written _ -> throw new IOException("the other site sent an answer as a request");
         }
@@ -186,8 +186,8 @@ public final class SettingsReplica {
             }
         }
         long epoch = record.find(EPOCH).map(Long::parseLong).orElse(0L);
-        Map<String, String> base = record.all(SyncRecord.BASE);
-        if (epoch == 0 && !record.has(LED)) {
+        Map<String, String> base = record.list(SyncRecord.BASE_PREFIX);
+        if (epoch == 0 && !record.has(WAS_PRIMARY)) {
             Predicate<AccountName> shared = sharedBefore.get();
             digests.forEach((name, digest) -> {
                 if (table(name).kind().site() == StateKind.Site.MIRRORED
@@ -196,7 +196,7 @@ public final class SettingsReplica {
                 }
             });
         }
-        return new Outline(ticket, kinds, digests, base, epoch, record.has(LED),
+        return new Outline(ticket, kinds, digests, base, epoch, record.has(WAS_PRIMARY),
                 digests.keySet().stream().filter(name -> table(name).isPinned(idOf(name))).collect(Collectors.toSet()),
                 site.settings().features(),
                 received().stream()
@@ -208,14 +208,14 @@ public final class SettingsReplica {
     private Map<String, String> digests(String kind) {
         Map<String, String> digests = new HashMap<>();
         Mac mac = Digests.hmac(key);
-        table(kind).outline(namespace)
+        table(kind).readComparableValues(namespace)
                 .forEach((id, value) -> digests.put(kind + id, value.equals(StateTable.DAMAGED)
                         ? SettingsMerge.UNREADABLE
                         : HexFormat.of().formatHex(mac.doFinal(value.getBytes(UTF_8)), 0, 12)));
         return digests;
     }
 
-    private StateTable shared(String name) throws IOException {
+    private StateTable requireReplicatedTable(String name) throws IOException {
         if (!kinds().contains(kindOf(name))) {
             throw new IOException(name + " is not replicated");
         }
@@ -223,7 +223,7 @@ public final class SettingsReplica {
     }
 
     Values fetch(List<String> names) throws IOException {
-        StateTable table = shared(names.getFirst());
+        StateTable table = requireReplicatedTable(names.getFirst());
         Map<String, String> digests;
         Map<String, String> texts;
         Map<String, String> after = digests(kindOf(names.getFirst()));
@@ -249,8 +249,8 @@ public final class SettingsReplica {
 
     synchronized Written write(List<Value> values, Map<String, String> expected)
             throws IOException, ObjectStoreException {
-        StateTable table = shared(values.getFirst().name());
-        String kind = SyncRecord.entry(table.kind(), "");
+        StateTable table = requireReplicatedTable(values.getFirst().name());
+        String kind = SyncRecord.entryName(table.kind(), "");
         boolean counts = table.kind().site() == StateKind.Site.COUNTERS;
         Map<String, String> digests = counts ? Map.of() : digests(kind);
         List<SettingDifference> refused = new ArrayList<>();
@@ -285,7 +285,7 @@ public final class SettingsReplica {
             rebase(name, before + " " + value.digest());
         }
         if (canBeIdle && before.equals(ABSENT)) {
-            record.flag(SyncRecord.RECEIVED + name, true);
+            record.setFlag(SyncRecord.RECEIVED_PREFIX + name, true);
         }
         try {
             table.write(namespace, idOf(name), value.text());
@@ -302,19 +302,19 @@ public final class SettingsReplica {
 
     private void rebase(String name, String base) throws ObjectStoreException {
         if (base.equals(ABSENT) || base.equals(SettingsMerge.DECLINED) || base.startsWith(SettingsMerge.OWN)) {
-            record.flag(SyncRecord.RECEIVED + name, false);
+            record.setFlag(SyncRecord.RECEIVED_PREFIX + name, false);
         }
-        record.put(SyncRecord.BASE + name, Optional.of(base).filter(_ -> !base.equals(ABSENT)));
+        record.put(SyncRecord.BASE_PREFIX + name, Optional.of(base).filter(_ -> !base.equals(ABSENT)));
     }
 
     /** Deletes the received credentials after the consent has ended. Credentials entered at this site stay. */
-    private void forgetCredentials() throws ObjectStoreException {
+    private void deleteReceivedCredentials() throws ObjectStoreException {
         for (String name : received()) {
             if (table(name).kind().site() == StateKind.Site.WITH_CONSENT && SettingsMerge.matches(
                     digests(kindOf(name)).getOrDefault(name, ABSENT),
-                    record.find(SyncRecord.BASE + name).orElse(ABSENT))) {
+                    record.find(SyncRecord.BASE_PREFIX + name).orElse(ABSENT))) {
                 write(table(name), new Value(name, ABSENT, Optional.empty()),
-                        record.find(SyncRecord.BASE + name).orElse(ABSENT))
+                        record.find(SyncRecord.BASE_PREFIX + name).orElse(ABSENT))
                         .ifPresent(refused -> LOG
                                 .warn("The consent to share credentials has ended, but this site keeps {}", refused));
             }
@@ -322,19 +322,19 @@ public final class SettingsReplica {
     }
 
     private List<String> received() {
-        return record.all(SyncRecord.RECEIVED).keySet().stream().filter(name -> tables.containsKey(kindOf(name)))
+        return record.list(SyncRecord.RECEIVED_PREFIX).keySet().stream().filter(name -> tables.containsKey(kindOf(name)))
                 .toList();
     }
 
-    void keep(SettingsMessage.Report report) throws ObjectStoreException {
-        record.put(REPORT, Optional.of(Cbor.text(new SettingsMessage.Report(0, report.differences()))));
+    void saveReport(SettingsMessage.Report report) throws ObjectStoreException {
+        record.put(REPORT, Optional.of(Cbor.encodeBase64(new SettingsMessage.Report(0, report.differences()))));
     }
 
     /**
      * Returns the differences of the last comparison, if any. They are stored, so they survive the loss of the primary.
      */
     Optional<List<SettingDifference>> differences() {
-        return record.find(REPORT).map(text -> Cbor.parse(text, SettingsMessage.Report.class).differences());
+        return record.find(REPORT).map(text -> Cbor.decodeBase64(text, SettingsMessage.Report.class).differences());
     }
 
     /** Returns the problems that the settings would cause after a promotion of this site. */

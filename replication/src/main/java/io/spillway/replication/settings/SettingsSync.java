@@ -23,18 +23,18 @@ import io.spillway.replication.status.SettingDifference;
  */
 public final class SettingsSync {
     /** A periodic comparison sends the counters, and detects the secondary's local changes. */
-    private static final Duration PERIOD = Duration.ofSeconds(30);
-    private static final Duration RETRY = Duration.ofSeconds(10);
+    private static final Duration COMPARE_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
     private final SiteContext site;
     private final SettingsReplica local;
     private final Link link;
-    private volatile int levelThere;
+    private volatile int peerLevel;
     private volatile long comparedEpoch;
     private volatile Optional<SettingsExchange> unfinished = Optional.empty();
     private volatile List<SettingDifference> withheld = List.of();
-    private Object sent = new Object();
-    private Instant due = Instant.EPOCH;
+    private Object sentStamp = new Object();
+    private Instant nextCompareAt = Instant.EPOCH;
 
     /** Whose entry an operator keeps. */
     public enum Side {
@@ -47,13 +47,13 @@ public final class SettingsSync {
         this.link = link;
     }
 
-    public void levelThere(int level) {
-        levelThere = level;
+    public void setPeerLevel(int level) {
+        peerLevel = level;
     }
 
     /** Returns whether both sites are at format level 25 or later, which replicates settings. */
     public boolean isActive() {
-        return local.isSupported() && levelThere >= FormatLevel.V25.number();
+        return local.isSupported() && peerLevel >= FormatLevel.V25.number();
     }
 
     /** Whether the secondary has objects from before format level 25, which lack their exemptions and last reads. */
@@ -61,8 +61,8 @@ public final class SettingsSync {
         return local.record().has(SettingsExchange.EXEMPTIONS);
     }
 
-    public void sentExemptions() throws ObjectStoreException {
-        local.record().flag(SettingsExchange.EXEMPTIONS, false);
+    public void markExemptionsSent() throws ObjectStoreException {
+        local.record().setFlag(SettingsExchange.EXEMPTIONS, false);
     }
 
     public boolean isSending() {
@@ -88,33 +88,33 @@ public final class SettingsSync {
     }
 
     /** Adds to a drill what only a comparison of the sites shows. */
-    public DrillReport complete(DrillReport drill) {
-        return drill.with(differences().stream().filter(SettingDifference::blocking).map(SettingDifference::toString))
-                .with(drill.ungoverned().orElse(List.of()).stream()
+    public DrillReport addDifferencesTo(DrillReport drill) {
+        return drill.withProblems(differences().stream().filter(SettingDifference::blocking).map(SettingDifference::toString))
+                .withProblems(drill.ungoverned().orElse(List.of()).stream()
                         .flatMap(name -> site.directory().findContainer(new ContainerName(name)).stream())
-                        .filter(bucket -> site.choice().isGoverned(bucket.account(), bucket.name()))
+                        .filter(bucket -> site.selector().isGoverned(bucket.account(), bucket.name()))
                         .map(bucket -> "bucket " + bucket.name()
                                 + " has no policy at the secondary; see: spillway site settings list"));
     }
 
     /** Sends what has changed, or the next part of a large function. */
     public synchronized void step(Site peer) throws IOException, ObjectStoreException {
-        if (!sent.equals(site.directory().settingsStamp()) || due.isBefore(site.clock().instant())) {
+        if (!sentStamp.equals(site.directory().settingsStamp()) || nextCompareAt.isBefore(site.clock().instant())) {
             compare(peer);
         } else if (unfinished.isPresent()) {
             // A failure leads to a new comparison, since the ticket may be void.
-            Object stamp = sent;
-            sent = new Object();
+            Object stamp = sentStamp;
+            sentStamp = new Object();
             send(unfinished.get());
-            sent = stamp;
+            sentStamp = stamp;
         }
     }
 
     /** Compares all settings. When this returns the secondary has them, except for large functions, which must not delay objects. */
     public synchronized void compare(Site peer) throws IOException, ObjectStoreException {
         Object stamp = site.directory().settingsStamp();
-        sent = new Object();
-        due = site.clock().instant().plus(PERIOD);
+        sentStamp = new Object();
+        nextCompareAt = site.clock().instant().plus(COMPARE_INTERVAL);
         if (isActive()) {
             var exchange = new SettingsExchange(site, local, link, peer);
             exchange.plan();
@@ -129,14 +129,14 @@ public final class SettingsSync {
                     .sorted(Comparator.comparing(difference -> !difference.blocking()))
                     .limit(SettingsExchange.MAX_REPORTED).toList();
         }
-        sent = stamp;
+        sentStamp = stamp;
         comparedEpoch = peer.epoch();
     }
 
     private void send(SettingsExchange exchange) throws IOException, ObjectStoreException {
         unfinished = exchange.step() ? Optional.empty() : Optional.of(exchange);
         if (exchange.wasRefused()) {
-            due = site.clock().instant().plus(RETRY);
+            nextCompareAt = site.clock().instant().plus(RETRY_DELAY);
         }
     }
 
@@ -145,9 +145,9 @@ public final class SettingsSync {
     }
 
     /** Lets target credentials travel, or removes those that the secondary has received. */
-    public synchronized void consent(Site peer, boolean given) throws IOException, ObjectStoreException {
+    public synchronized void setConsent(Site peer, boolean given) throws IOException, ObjectStoreException {
         site.directory().levels().require(FormatLevel.V25, "Sharing target credentials");
-        local.record().flag(SettingsReplica.CONSENT, given);
+        local.record().setFlag(SettingsReplica.CONSENT, given);
         compare(peer);
     }
 

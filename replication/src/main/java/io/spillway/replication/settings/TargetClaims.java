@@ -25,10 +25,10 @@ import org.slf4j.LoggerFactory;
  * do not take it from each other in turn. A claim is durable, and is retried until it succeeds or this site is the secondary again.
  */
 public final class TargetClaims {
-    private static final String CLAIM = "claim/";
-    private static final Duration RETRY = Duration.ofSeconds(10);
+    private static final String CLAIM_PREFIX = "claim/";
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
     /** A promotion does not wait longer for a target that hangs. */
-    private static final Duration WAIT = Duration.ofSeconds(20);
+    private static final Duration CLAIM_TIMEOUT = Duration.ofSeconds(20);
     private static final Logger LOG = LoggerFactory.getLogger(TargetClaims.class);
 
     private final SiteContext site;
@@ -45,12 +45,12 @@ public final class TargetClaims {
     }
 
     /** Records a claim on each target. Call it before this site becomes the primary of an epoch. */
-    public void promoting(long epoch) throws ObjectStoreException {
+    public void recordClaims(long epoch) throws ObjectStoreException {
         if (settings.isSupported()) {
             results.clear();
-            record.flag(SettingsReplica.LED, true);
+            record.setFlag(SettingsReplica.WAS_PRIMARY, true);
             for (String target : settings.ids(StateKind.TARGETS)) {
-                record.put(CLAIM + target, Optional.of(Long.toString(epoch)));
+                record.put(CLAIM_PREFIX + target, Optional.of(Long.toString(epoch)));
             }
         }
     }
@@ -61,7 +61,7 @@ public final class TargetClaims {
             while (true) {
                 site.sites().find().filter(peer -> peer.role() == SealedSite.Role.WRITES)
                         .ifPresent(peer -> pending(peer).forEach(target -> claim(peer, target)));
-                boolean _ = wake.tryAcquire(RETRY.toMillis(), TimeUnit.MILLISECONDS);
+                boolean _ = wake.tryAcquire(RETRY_DELAY.toMillis(), TimeUnit.MILLISECONDS);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -69,16 +69,16 @@ public final class TargetClaims {
     }
 
     private List<String> pending(Site peer) {
-        return record.all(CLAIM).entrySet().stream().filter(claim -> Long.parseLong(claim.getValue()) == peer.epoch())
+        return record.list(CLAIM_PREFIX).entrySet().stream().filter(claim -> Long.parseLong(claim.getValue()) == peer.epoch())
                 .map(Map.Entry::getKey).toList();
     }
 
     private void claim(Site peer, String target) {
         try {
-            List<String> warnings = site.settings().targets().from(peer.id(), target);
+            List<String> warnings = site.settings().targets().takeOverFrom(peer.id(), target);
             warnings.forEach(warning -> LOG.warn("{}", warning));
             results.put(target, warnings);
-            record.put(CLAIM + target, Optional.empty());
+            record.put(CLAIM_PREFIX + target, Optional.empty());
         } catch (IOException | ObjectStoreException | RuntimeException e) {
             results.put(target,
                     List.of("target " + target + " is not taken over yet, so nothing moves there: " + e.getMessage()));
@@ -88,9 +88,9 @@ public final class TargetClaims {
     /** Waits until each target was tried once. */
     public void await(Site peer) {
         wake.release();
-        long end = System.nanoTime() + WAIT.toNanos();
+        long end = System.nanoTime() + CLAIM_TIMEOUT.toNanos();
         while (!results.keySet().containsAll(pending(peer)) && System.nanoTime() - end < 0
-                && Waits.sleep(Intervals.PAUSE)) {
+                && Waits.sleep(Intervals.POLL)) {
             // The claims run on their own thread.
         }
         pending(peer).forEach(

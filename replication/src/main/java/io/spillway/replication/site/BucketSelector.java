@@ -5,7 +5,7 @@ import io.spillway.cluster.api.name.ContainerName;
 
 /** Selects buckets for replication by policy, in addition to the operator's patterns. */
 public interface BucketSelector {
-    boolean isChosen(String site, AccountName account, ContainerName bucket);
+    boolean isSelected(String site, AccountName account, ContainerName bucket);
 
     /** Returns whether the bucket's changes must be replicated strictly in order. */
     default boolean isStrict(String site, AccountName account, ContainerName bucket) {

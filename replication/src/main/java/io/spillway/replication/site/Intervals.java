@@ -5,8 +5,8 @@ import java.time.Duration;
 /** The polling, heartbeat and retry intervals of a replication session. */
 public final class Intervals {
     /** The delay between checks for changes, so that small changes are batched. */
-    public static final Duration PAUSE = Duration.ofMillis(100);
-    public static final Duration BEAT = Duration.ofSeconds(1);
+    public static final Duration POLL = Duration.ofMillis(100);
+    public static final Duration HEARTBEAT = Duration.ofSeconds(1);
     /** The delay after a failure, so that an offline peer causes no busy loop. */
     public static final Duration RETRY = Duration.ofSeconds(1);
 

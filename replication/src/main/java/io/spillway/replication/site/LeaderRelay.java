@@ -7,9 +7,9 @@ import io.spillway.replication.SitePair;
 /** Sends a call from the peer site to the local leader. */
 public interface LeaderRelay {
     /**
-     * Runs {@link SitePair#answerForOther} on the leader.
+     * Runs {@link SitePair#handleForwardedCall} on the leader.
      *
      * @throws IOException if no response arrived; retrying is safe
      */
-    byte[] ask(byte[] call) throws IOException;
+    byte[] forward(byte[] call) throws IOException;
 }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-import io.spillway.cluster.account.SealedTexts;
+import io.spillway.cluster.account.SealedStateStore;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.StateTable;
@@ -21,7 +21,7 @@ public record LocalSettings(List<StateTable> tables, Set<String> features, TakeO
     public static final LocalSettings NONE = new LocalSettings(List.of(), Set.of(), (_, _) -> List.of());
 
     /** Adds a table for each further kind that the catalogue replicates, which must be stored as rows. */
-    public static LocalSettings of(List<StateTable> given, SealedTexts rows, Set<String> features, TakeOver targets) {
+    public static LocalSettings of(List<StateTable> given, SealedStateStore rows, Set<String> features, TakeOver targets) {
         List<StateTable> tables = new ArrayList<>(given);
         for (StateKind kind : StateKind.values()) {
             boolean needed = switch (kind.site()) {
@@ -37,6 +37,6 @@ public record LocalSettings(List<StateTable> tables, Set<String> features, TakeO
 
     public interface TakeOver {
         /** Takes a target over if the other site owns it, and returns warnings for the operator. Idempotent. */
-        List<String> from(ClusterId peer, String target) throws IOException;
+        List<String> takeOverFrom(ClusterId peer, String target) throws IOException;
     }
 }

@@ -29,7 +29,7 @@ public interface LocalTargets {
     List<String> readOnly();
 
     /** Schedules a check of target ownership, since the peer may have taken some over. */
-    void lookAgain();
+    void refreshOwnership();
 
     /** Returns the reader of remote chunks for background work. */
     RemoteChunks chunks();
@@ -51,7 +51,7 @@ public interface LocalTargets {
      *
      * @param shared the accounts that the peer controls: keys that it destroyed are destroyed here too
      */
-    void takeKeys(String keys, Predicate<AccountName> shared) throws IOException;
+    void importKeys(String keys, Predicate<AccountName> shared) throws IOException;
 
     /** Encrypts nothing new with the present keys, which the lost primary may have destroyed. */
     default void supersedeKeys() throws IOException {}

@@ -27,13 +27,13 @@ import io.spillway.cluster.registry.SealedSites.Site;
  * The local services that replication uses.
  *
  * @param reader reads objects for background work
- * @param choice selects buckets by policy
+ * @param selector selects buckets by policy
  * @param rpo the lag above which an alarm is raised
  * @param leader forwards calls while this node is a follower
  */
 public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sites, SealedAccessKeys keys,
         SealedIdentities identities, SealedFunctions functions,
-        LocalTargets targets, LocalSettings settings, ClusterId self, BucketSelector choice, AlarmSink alarms,
+        LocalTargets targets, LocalSettings settings, ClusterId self, BucketSelector selector, AlarmSink alarms,
         LeaderRelay leader, Clock clock,
         SecureRandom random, Duration rpo) {
     /** The namespace of this pairing. Nothing of another is sent, accepted or fenced. */
@@ -56,9 +56,9 @@ public record SiteContext(ClusterNode node, ObjectReader reader, SealedSites sit
     }
 
     /** Returns whether a bucket is selected for replication, by an operator's pattern or by its policy. */
-    public boolean isChosen(Site site, List<String> patterns, ContainerEntry container) {
-        return patterns.stream().anyMatch(pattern -> matches(pattern, container.name().local()))
-                || choice.isChosen(site.name(), container.account(), container.name());
+    public boolean isSelected(Site site, List<String> patterns, ContainerEntry container) {
+        return patterns.stream().anyMatch(pattern -> matches(pattern, container.name().localName()))
+                || selector.isSelected(site.name(), container.account(), container.name());
     }
 
     /** @throws IllegalArgumentException that names the option */

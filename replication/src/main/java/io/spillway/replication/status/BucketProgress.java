@@ -10,5 +10,5 @@ import java.util.List;
  */
 public record BucketProgress(boolean whole, long lagMillis, long late, List<LateObject> lateObjects) {
     /** The progress of a bucket whose replication is about to start. */
-    public static final BucketProgress BEGINS = new BucketProgress(/* whole= */ false, 0, 0, List.of());
+    public static final BucketProgress NOT_STARTED = new BucketProgress(/* whole= */ false, 0, 0, List.of());
 }

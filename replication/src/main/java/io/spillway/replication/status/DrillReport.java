@@ -17,11 +17,11 @@ import java.util.stream.Stream;
  */
 public record DrillReport(Instant at, Instant complete, Duration took, long keys, List<BucketDrill> buckets,
         Optional<List<String>> problems, Optional<List<String>> ungoverned) {
-    public boolean holds() {
+    public boolean passed() {
         return problems.orElse(List.of()).isEmpty() && buckets.stream().allMatch(bucket -> bucket.problems().isEmpty());
     }
 
-    public DrillReport with(Stream<String> more) {
+    public DrillReport withProblems(Stream<String> more) {
         return new DrillReport(at, complete, took, keys, buckets,
                 Optional.of(Stream.concat(problems.orElse(List.of()).stream(), more).toList()), ungoverned);
     }

@@ -26,11 +26,11 @@ public record VerificationReport(Instant at, String site, List<OfBucket> buckets
 
     /** Returns whether verification passed and both sites also have the same buckets. */
     public boolean equal() {
-        return holds() && others.isEmpty();
+        return passed() && others.isEmpty();
     }
 
     /** Returns whether the secondary now has every object of the compared buckets. */
-    public boolean holds() {
+    public boolean passed() {
         return buckets.stream().allMatch(bucket -> bucket.late() == 0);
     }
 }

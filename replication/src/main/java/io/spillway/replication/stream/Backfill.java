@@ -25,32 +25,32 @@ import org.slf4j.LoggerFactory;
  */
 final class Backfill {
     private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
-    private static final int PAGE = 100;
+    private static final int PAGE_SIZE = 100;
 
     private final SiteContext site;
     private final DirectoryStream stream;
     private final ChangeReceiver receiver;
     private final Link link;
-    private final Duration pause;
+    private final Duration retryDelay;
     /** The containers with missing objects, each with the time of its next attempt. */
-    private final Map<ContainerRef, Instant> lacking = new ConcurrentHashMap<>();
+    private final Map<ContainerRef, Instant> nextAttempts = new ConcurrentHashMap<>();
 
-    /** @param pause the delay between attempts; the peer may be able to read an object later */
-    Backfill(SiteContext site, ChangeReceiver receiver, Link link, Duration pause) {
+    /** @param retryDelay the delay between attempts; the peer may be able to read an object later */
+    Backfill(SiteContext site, ChangeReceiver receiver, Link link, Duration retryDelay) {
         this.site = site;
         this.stream = site.directory().stream();
         this.receiver = receiver;
         this.link = link;
-        this.pause = pause;
+        this.retryDelay = retryDelay;
     }
 
     /** Checks whether a container has missing objects, after a possible role change. */
-    void look(ContainerRef container) {
+    void checkContainer(ContainerRef container) {
         try {
-            if (stream.isWriting(container) && stream.standing(container).late() > 0) {
-                lacking.putIfAbsent(container, Instant.EPOCH);
+            if (stream.isWriting(container) && stream.replicationState(container).late() > 0) {
+                nextAttempts.putIfAbsent(container, Instant.EPOCH);
             } else {
-                lacking.remove(container);
+                nextAttempts.remove(container);
             }
         } catch (ObjectStoreException e) {
             // The container's sender reports the failure.
@@ -59,7 +59,7 @@ final class Backfill {
     }
 
     List<ContainerRef> due(Instant now) {
-        return lacking.entrySet().stream().filter(entry -> entry.getValue().isBefore(now)).map(Map.Entry::getKey)
+        return nextAttempts.entrySet().stream().filter(entry -> entry.getValue().isBefore(now)).map(Map.Entry::getKey)
                 .toList();
     }
 
@@ -68,41 +68,41 @@ final class Backfill {
      * change.
      */
     void fetch(ContainerRef container, Instant now) throws IOException, ObjectStoreException {
-        if (lacking.containsKey(container)) {
-            lacking.put(container, now.plus(pause));
+        if (nextAttempts.containsKey(container)) {
+            nextAttempts.put(container, now.plus(retryDelay));
             Optional<LateSlot> after = Optional.empty();
-            List<LateSlot> page = stream.late(container, after, PAGE);
+            List<LateSlot> page = stream.lateSlots(container, after, PAGE_SIZE);
             while (!page.isEmpty()) {
                 for (LateSlot slot : page) {
                     fetch(container, slot);
                 }
                 after = Optional.of(page.getLast());
-                page = stream.late(container, after, PAGE);
+                page = stream.lateSlots(container, after, PAGE_SIZE);
             }
-            look(container);
+            checkContainer(container);
         }
     }
 
     private void fetch(ContainerRef container, LateSlot slot) throws IOException, ObjectStoreException {
         int level = site.directory().levels().current().number();
-        Message.Answered answer = ask(new Message.Lend(container, slot.key(), slot.slot(), Optional.of(level)));
+        Message.Answered answer = callPeer(new Message.Lend(container, slot.key(), slot.slot(), Optional.of(level)));
         if (answer instanceof Message.Lent(Optional<Item.Version> lent, Optional<String> keys) && lent.isPresent()) {
             if (keys.isPresent()) {
-                site.targets().takeKeys(keys.get(), _ -> false);
+                site.targets().importKeys(keys.get(), _ -> false);
             }
-            receiver.take(container, lent.get(), this::bytes);
+            receiver.receive(container, lent.get(), this::fetchPiece);
         }
     }
 
-    private Message.Bytes bytes(Message.LendBytes wanted) throws IOException {
-        if (ask(wanted) instanceof Message.Bytes bytes) {
+    private Message.Bytes fetchPiece(Message.LendBytes wanted) throws IOException {
+        if (callPeer(wanted) instanceof Message.Bytes bytes) {
             return bytes;
         }
         throw new IOException("the other site did not send the missing object data");
     }
 
-    private Message.Answered ask(Message.Said said) throws IOException {
-        Message.Answered answer = link.say(said);
+    private Message.Answered callPeer(Message.Said request) throws IOException {
+        Message.Answered answer = link.send(request);
         if (answer instanceof Message.Failed(String reason)) {
             throw new IOException("missing objects cannot be fetched from the other site: " + reason);
         }

@@ -40,7 +40,7 @@ import io.spillway.cluster.directory.Section.Pointer;
 import io.spillway.cluster.directory.Section.Standing;
 import io.spillway.cluster.directory.StreamCommand.Arrived;
 import io.spillway.cluster.directory.engine.DirectoryStream;
-import io.spillway.cluster.directory.engine.DirectoryStream.Arrival;
+import io.spillway.cluster.directory.engine.DirectoryStream.IncomingWrite;
 import io.spillway.cluster.directory.engine.SiteDirectory;
 import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.replication.protocol.Message;
@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
 
 /** Applies the primary's account and container changes at the secondary. */
 public final class ChangeReceiver {
-    private static final int LATE = 100;
+    private static final int MAX_LATE_SLOTS_PER_RESPONSE = 100;
     private static final Logger LOG = LoggerFactory.getLogger(ChangeReceiver.class);
 
     private final SiteDirectory directory;
@@ -60,21 +60,21 @@ public final class ChangeReceiver {
     private final PieceReceiver pieces;
     private final SealedAccessKeys keys;
     /** Caches whether the primary replicates each container, once that is recorded in the container's file. */
-    private final Map<ContainerRef, Boolean> sent = new ConcurrentHashMap<>();
-    private final PointerVerifier proofs;
-    private final LocalTargets local;
+    private final Map<ContainerRef, Boolean> replicated = new ConcurrentHashMap<>();
+    private final PointerVerifier pointerVerifier;
+    private final LocalTargets localTargets;
     private final NamespaceName namespace;
     private final RefusedBuckets refused;
 
-    public ChangeReceiver(NamespaceName namespace, ClusterNode node, SealedAccessKeys keys, PointerVerifier proofs,
-            LocalTargets local) {
+    public ChangeReceiver(NamespaceName namespace, ClusterNode node, SealedAccessKeys keys, PointerVerifier pointerVerifier,
+            LocalTargets localTargets) {
         this.directory = node.directory();
         this.stream = directory.stream();
         this.chunks = node.arriving();
         this.pieces = new PieceReceiver(directory, chunks);
         this.keys = keys;
-        this.proofs = proofs;
-        this.local = local;
+        this.pointerVerifier = pointerVerifier;
+        this.localTargets = localTargets;
         this.namespace = namespace;
         this.refused = new RefusedBuckets(directory, namespace);
     }
@@ -83,7 +83,7 @@ public final class ChangeReceiver {
         return directory.accounts().stream().filter(namespace::contains).toList();
     }
 
-    private interface Work {
+    private interface RequestHandler {
         Message.Answered run() throws ObjectStoreException;
     }
 
@@ -91,7 +91,7 @@ public final class ChangeReceiver {
      * Runs a request if its container is replicated here. The primary may name one that is not created yet, whose file
      * would look lost.
      */
-    private Message.Answered in(ContainerRef container, Work work) {
+    private Message.Answered inReplicatedContainer(ContainerRef container, RequestHandler work) {
         try {
             if (!isHere(container)) {
                 return new Message.Failed("the bucket has not been created at the secondary yet");
@@ -126,13 +126,13 @@ public final class ChangeReceiver {
         }
     }
 
-    public Message.Answered where(ContainerRef container) {
-        return in(container, () -> stands(container, stream.standing(container)));
+    public Message.Answered reportState(ContainerRef container) {
+        return inReplicatedContainer(container, () -> stateResponse(container, stream.replicationState(container)));
     }
 
-    private Message.Answered stands(ContainerRef container, Standing there) throws ObjectStoreException {
+    private Message.Answered stateResponse(ContainerRef container, Standing there) throws ObjectStoreException {
         return new Message.Stands(there,
-                there.late() == 0 ? List.of() : stream.late(container, Optional.empty(), LATE),
+                there.late() == 0 ? List.of() : stream.lateSlots(container, Optional.empty(), MAX_LATE_SLOTS_PER_RESPONSE),
                 stream.sectionBytes());
     }
 
@@ -145,8 +145,8 @@ public final class ChangeReceiver {
      *
      * @param targets the fingerprints of the targets in which the primary may delete
      */
-    public Message.Answered take(ContainerRef container, Section section, Set<String> targets) {
-        return in(container, () -> {
+    public Message.Answered receive(ContainerRef container, Section section, Set<String> targets) {
+        return inReplicatedContainer(container, () -> {
             List<Message.Reason> keyless = section.items().stream().flatMap(item -> missingKey(item).stream()).toList();
             if (!keyless.isEmpty()) {
                 return new Message.Unreadable(keyless);
@@ -156,14 +156,14 @@ public final class ChangeReceiver {
             List<Item.Version> pointed = new ArrayList<>();
             for (Item item : section.items()) {
                 if (item instanceof Item.Version version && version.metachunks() > 0) {
-                    Optional<Metachunk> held = held(container, version);
+                    Optional<Metachunk> held = firstMetachunk(container, version);
                     if (version.pointer().isPresent()) {
                         if (!version.pointer().get().first().equals(held.orElse(null))) {
                             pointed.add(version);
                         }
                     } else if (version.body().isEmpty()
-                            && held.filter(metachunk -> stays(metachunk, targets)).isEmpty()) {
-                        find(container, version, arrived, lacking);
+                            && held.filter(metachunk -> isSafeFromDeletion(metachunk, targets)).isEmpty()) {
+                        classifyVersion(container, version, arrived, lacking);
                     }
                 }
             }
@@ -173,32 +173,32 @@ public final class ChangeReceiver {
             }
             for (Item.Version version : pointed) {
                 if (version.metachunks() > 1) {
-                    find(container, version, arrived, lacking);
+                    classifyVersion(container, version, arrived, lacking);
                 }
             }
             if (!lacking.isEmpty()) {
                 return new Message.Lacks(lacking, Optional.of(Message.Pieces.STREAMS));
             }
-            Standing there = stream.take(container, section, pieces.fit(container, section, arrived));
-            arrived.forEach(each -> chunks.taken(container, each.write()));
-            return stands(container, there);
+            Standing there = stream.applySection(container, section, pieces.stageOverflow(container, section, arrived));
+            arrived.forEach(each -> chunks.markCommitted(container, each.write()));
+            return stateResponse(container, there);
         });
     }
 
     public Message.Answered preview(Message.Preview preview) {
-        return in(preview.container(), () -> {
+        return inReplicatedContainer(preview.container(), () -> {
             List<Message.Lacking> lacking = new ArrayList<>();
             for (Item.Version version : preview.versions()) {
-                if (held(preview.container(), version).filter(held -> stays(held, preview.targets())).isEmpty()) {
-                    find(preview.container(), version, new ArrayList<>(), lacking);
+                if (firstMetachunk(preview.container(), version).filter(held -> isSafeFromDeletion(held, preview.targets())).isEmpty()) {
+                    classifyVersion(preview.container(), version, new ArrayList<>(), lacking);
                 }
             }
             return new Message.Lacks(lacking, Optional.of(Message.Pieces.STREAMS));
         });
     }
 
-    public Message.Answered take(Message.Pieces message) {
-        return in(message.container(), () -> pieces.take(message));
+    public Message.Answered receive(Message.Pieces message) {
+        return inReplicatedContainer(message.container(), () -> pieces.receive(message));
     }
 
     /** A version must not count as replicated while this site cannot decrypt it. */
@@ -206,17 +206,17 @@ public final class ChangeReceiver {
         if (!(item instanceof Item.Version version)) {
             return Optional.empty();
         }
-        return Envelope.of(version.head().attributes()).flatMap(Envelope::builtInKeyId).filter(local::lacksKey)
+        return Envelope.of(version.head().attributes()).flatMap(Envelope::builtInKeyId).filter(localTargets::lacksKey)
                 .map(id -> new Message.Reason(version.version(),
                         "its encryption key has not arrived; if that lasts, put back encryption/"
                                 + id + ".key in the primary's data directory and restart it"));
     }
 
     /** Returns the first metachunk of a version, if this site has the version. */
-    private Optional<Metachunk> held(ContainerRef container, Item.Version version) throws ObjectStoreException {
-        return directory.kept(container, version.key(), version.version()).isPresent()
+    private Optional<Metachunk> firstMetachunk(ContainerRef container, Item.Version version) throws ObjectStoreException {
+        return directory.findIncludingExpired(container, version.key(), version.version()).isPresent()
                 || version.origin().isPresent()
-                        && directory.kept(container, version.origin().get(), version.version()).isPresent()
+                        && directory.findIncludingExpired(container, version.origin().get(), version.version()).isPresent()
                                 ? directory.metachunks(container, version.version(), 0, 1).stream().findFirst()
                                 : Optional.empty();
     }
@@ -225,7 +225,7 @@ public final class ChangeReceiver {
      * Returns false for data in a target where the primary may delete. If the primary stores that object locally, this
      * site needs its bytes too.
      */
-    private static boolean stays(Metachunk held, Set<String> targets) {
+    private static boolean isSafeFromDeletion(Metachunk held, Set<String> targets) {
         return !(held.location() instanceof Location.Remote(RemoteCopy copy)
                 && Stream.of(copy.fingerprint().split("\\+", -1)).anyMatch(targets::contains));
     }
@@ -233,7 +233,7 @@ public final class ChangeReceiver {
     private List<Message.Reason> unreadable(List<Item.Version> pointed) {
         Map<RemoteObject, Pointer> pointers = new HashMap<>();
         pointed.forEach(version -> version.pointer().ifPresent(pointer -> pointers.put(pointer.object(), pointer)));
-        Map<RemoteObject, String> problems = proofs.unreadable(pointers);
+        Map<RemoteObject, String> problems = pointerVerifier.findUnreadable(pointers);
         return pointed.stream()
                 .flatMap(version -> Optional.ofNullable(problems.get(version.pointer().orElseThrow().object()))
                         .map(problem -> new Message.Reason(version.version(), problem)).stream())
@@ -241,28 +241,28 @@ public final class ChangeReceiver {
     }
 
     /** Stages the target locations of a version's next metachunks. */
-    public Message.Answered take(Message.Places places) {
-        return in(places.container(), () -> {
+    public Message.Answered receive(Message.Places places) {
+        return inReplicatedContainer(places.container(), () -> {
             if (!places.metachunks().stream().allMatch(place -> place.location() instanceof Location.Remote)) {
                 // Local locations would be mistaken for data on this site's volumes.
                 return new Message.Failed("only locations in a target can be replicated");
             }
-            Arrival arrival = stream.arrival(places.container(), places.version());
+            IncomingWrite arrival = stream.incomingWrite(places.container(), places.version());
             if (!arrival.begun()) {
                 Outcome.Applied _ = directory
                         .propose(new BeginWrite(places.container(), arrival.write(), places.key())).applied();
             }
             Outcome.Applied _ = directory
                     .propose(new StageMetachunks(places.container(), arrival.write(), places.metachunks())).applied();
-            return new Message.Here(stream.arrival(places.container(), places.version()).staged());
+            return new Message.Here(stream.incomingWrite(places.container(), places.version()).staged());
         });
     }
 
-    private void find(ContainerRef container, Item.Version version, List<Arrived> arrived,
+    private void classifyVersion(ContainerRef container, Item.Version version, List<Arrived> arrived,
             List<Message.Lacking> lacking) throws ObjectStoreException {
-        Arrival arrival = stream.arrival(container, version.version());
+        IncomingWrite arrival = stream.incomingWrite(container, version.version());
         Optional<Metachunk> waiting = version.metachunks() == 1
-                ? chunks.waiting(container, arrival.write())
+                ? chunks.findUncommitted(container, arrival.write())
                 : Optional.empty();
         if (waiting.isPresent() || arrival.staged() == version.metachunks()) {
             arrived.add(new Arrived(version.version(), arrival.write(), waiting.stream().toList()));
@@ -271,27 +271,27 @@ public final class ChangeReceiver {
         }
     }
 
-    public Message.Answered lend(Message.Lend wanted) {
-        return in(wanted.container(), () -> {
-            Optional<Item.Version> version = stream.lend(wanted.container(), wanted.key(), wanted.slot());
+    public Message.Answered readForBackfill(Message.Lend wanted) {
+        return inReplicatedContainer(wanted.container(), () -> {
+            Optional<Item.Version> version = stream.readSlot(wanted.container(), wanted.key(), wanted.slot());
             if (version.filter(found -> Envelope.isIn(found.head().attributes())).isEmpty()) {
                 return new Message.Lent(version, Optional.empty());
             }
             // An older site cannot decrypt it, so the object stays late until its upgrade.
-            return wanted.level().orElse(0) < Envelope.level(version.orElseThrow().head().attributes()).number()
+            return wanted.level().orElse(0) < Envelope.requiredLevel(version.orElseThrow().head().attributes()).number()
                     ? new Message.Lent(Optional.empty(), Optional.empty())
                     : new Message.Lent(version, directory.findContainer(wanted.container())
-                            .map(entry -> local.sseKeys(Set.of(entry.account()))));
+                            .map(entry -> localTargets.sseKeys(Set.of(entry.account()))));
         });
     }
 
     /** Supplies the data of a version that this site lacks. */
-    interface Lender {
-        Message.Bytes lend(Message.LendBytes wanted) throws IOException;
+    interface PieceSource {
+        Message.Bytes fetch(Message.LendBytes wanted) throws IOException;
     }
 
     /** Stores a missing version in a container for which this site is primary. */
-    void take(ContainerRef container, Item.Version version, Lender lender) throws IOException, ObjectStoreException {
+    void receive(ContainerRef container, Item.Version version, PieceSource source) throws IOException, ObjectStoreException {
         if (missingKey(version).isPresent()) {
             // It stays late, because only a backfill brings keys from the former primary.
             return;
@@ -300,26 +300,26 @@ public final class ChangeReceiver {
         if (version.body().isEmpty() && version.metachunks() > 0) {
             long offset = 0;
             while (offset < version.head().storedSize()) {
-                offset = takeMetachunk(container, version, offset, lender);
+                offset = fetchMetachunk(container, version, offset, source);
             }
             List<Message.Lacking> lacking = new ArrayList<>();
-            find(container, version, arrived, lacking);
+            classifyVersion(container, version, arrived, lacking);
             if (!lacking.isEmpty()) {
                 throw new IOException(version.key() + " has not fully arrived from the other site");
             }
         }
-        Standing _ = stream.takeLate(container, version, arrived);
-        arrived.forEach(each -> chunks.taken(container, each.write()));
+        Standing _ = stream.fillLateSlot(container, version, arrived);
+        arrived.forEach(each -> chunks.markCommitted(container, each.write()));
     }
 
     /** Fetches one metachunk, and returns the offset of the next. */
-    private long takeMetachunk(ContainerRef container, Item.Version version, long offset, Lender lender)
+    private long fetchMetachunk(ContainerRef container, Item.Version version, long offset, PieceSource source)
             throws IOException {
         long at = 0;
         while (true) {
-            Message.Bytes bytes = lender.lend(new Message.LendBytes(container, version, offset, at));
+            Message.Bytes bytes = source.fetch(new Message.LendBytes(container, version, offset, at));
             int length = bytes.bytes().remaining();
-            if (length == 0 || !(take(bytes) instanceof Message.Here(long here)
+            if (length == 0 || !(receive(bytes) instanceof Message.Here(long here)
                     && here == at + length)) {
                 throw new IOException(version.key() + " cannot be fetched completely from the other site");
             }
@@ -331,16 +331,16 @@ public final class ChangeReceiver {
     }
 
     public Message.Answered compare(ContainerRef container, Check check) {
-        return in(container, () -> new Message.Compared(stream.check(container, check.stretch())));
+        return inReplicatedContainer(container, () -> new Message.Compared(stream.check(container, check.stretch())));
     }
 
-    public Message.Answered goBack(ContainerRef container, long position) {
-        return in(container, () -> stands(container, stream.goBack(container, position)));
+    public Message.Answered rollBackTo(ContainerRef container, long position) {
+        return inReplicatedContainer(container, () -> stateResponse(container, stream.rollBackTo(container, position)));
     }
 
-    public Message.Answered take(Message.Bytes piece) {
+    public Message.Answered receive(Message.Bytes piece) {
         try {
-            return pieces.take(piece);
+            return pieces.receive(piece);
         } catch (ObjectStoreException e) {
             return failed(e);
         }
@@ -354,20 +354,20 @@ public final class ChangeReceiver {
                 || (namespace.contains(account) && directory.containersOf(account).isEmpty());
     }
 
-    public Message.Answered take(Message.Accounts accounts) throws ObjectStoreException {
+    public Message.Answered receive(Message.Accounts accounts) throws ObjectStoreException {
         if (accounts.bucketsOnly().isEmpty()) {
-            keys.takeOver(accounts.keys(), followingAccounts(accounts.containers()));
+            keys.replaceKeys(accounts.keys(), followingAccounts(accounts.containers()));
         }
         Map<String, String> problems = new TreeMap<>();
         List<String> kept = new ArrayList<>();
-        remove(accounts, problems, kept);
+        removeDeletedBuckets(accounts, problems, kept);
         for (ContainerEntry container : accounts.containers()) {
             String name = container.name().value();
             // A rollback may have brought a deleted bucket back.
             if (directory.findContainer(container.ref()).filter(known -> known.state() != ContainerEntry.State.DRAINING
                     || !directory.levels().current().isAtLeast(FormatLevel.V25)).isEmpty()) {
                 // A dropped bucket's file no longer tells which of its arrivals were swept as orphans.
-                chunks.forget(container.ref()::equals);
+                chunks.discardUncommitted(container.ref()::equals);
                 problem(directory.adoptContainer(container)).ifPresent(problem -> problems.put(name,
                         kept.contains(name)
                                 ? "the other site keeps the copy of a deleted bucket of this name; to replicate this one, create it again under another name"
@@ -377,33 +377,33 @@ public final class ChangeReceiver {
                         "the other site has a bucket of this name itself, which was never replicated; to replicate this one, create it again under another name");
             }
         }
-        sent.keySet().retainAll(there(accounts));
+        replicated.keySet().retainAll(primaryContainers(accounts));
         for (ContainerEntry container : accounts.containers()) {
             // A replica that is still retained accepts no changes, so report the failure to make the primary announce
             // it again.
-            settle(container.ref(), /* isSent= */ true)
+            updateRetention(container.ref(), /* isSent= */ true)
                     .ifPresent(problem -> problems.putIfAbsent(container.name().value(), problem));
         }
         for (ContainerRef other : accounts.others()) {
-            Optional<String> _ = settle(other, /* isSent= */ false);
+            Optional<String> _ = updateRetention(other, /* isSent= */ false);
         }
-        accounts.limits().forEach((account, limits) -> limit(new AccountName(account), limits));
+        accounts.limits().forEach((account, limits) -> applyLimits(new AccountName(account), limits));
         refused.replace(accounts.containers().stream().map(container -> container.name().value())
                 .filter(problems::containsKey).sorted().toList());
         return new Message.Adopted(problems, kept, accounts.others().stream()
-                .filter(other -> Boolean.FALSE.equals(sent.get(other)) && hasContents(other)).toList());
+                .filter(other -> Boolean.FALSE.equals(replicated.get(other)) && hasContents(other)).toList());
     }
 
     /** A namesake of the primary's bucket is no copy of it, once a failover has set all its objects aside. */
     private boolean hasContents(ContainerRef container) {
         try {
-            return isHere(container) && stream.standing(container).position() > 0;
+            return isHere(container) && stream.replicationState(container).position() > 0;
         } catch (ObjectStoreException _) {
             return false;
         }
     }
 
-    public MissingBuckets missing() {
+    public MissingBuckets missingBuckets() {
         return new MissingBuckets(refused.names(), List.of());
     }
 
@@ -421,8 +421,8 @@ public final class ChangeReceiver {
     }
 
     /** Deletes the buckets that the primary has deleted, once they are empty. Each announcement retries. */
-    private void remove(Message.Accounts accounts, Map<String, String> problems, List<String> kept) {
-        Set<ContainerRef> there = there(accounts);
+    private void removeDeletedBuckets(Message.Accounts accounts, Map<String, String> problems, List<String> kept) {
+        Set<ContainerRef> there = primaryContainers(accounts);
         for (AccountName account : accounts()) {
             for (ContainerEntry container : directory.containersOf(account)) {
                 if (!there.contains(container.ref()) && isFollowing(container.ref())) {
@@ -462,7 +462,7 @@ public final class ChangeReceiver {
         return directory.findContainer(container).filter(entry -> !entry.state().isCreating()).isPresent();
     }
 
-    private static Set<ContainerRef> there(Message.Accounts accounts) {
+    private static Set<ContainerRef> primaryContainers(Message.Accounts accounts) {
         Set<ContainerRef> there = new HashSet<>(accounts.others());
         accounts.containers().forEach(container -> there.add(container.ref()));
         return there;
@@ -472,22 +472,22 @@ public final class ChangeReceiver {
      * Retains a replica unchanged while the primary does not replicate its bucket, and releases it when replication
      * resumes.
      */
-    private Optional<String> settle(ContainerRef container, boolean isSent) {
-        if (Boolean.valueOf(isSent).equals(sent.get(container)) || !isHere(container)) {
+    private Optional<String> updateRetention(ContainerRef container, boolean isSent) {
+        if (Boolean.valueOf(isSent).equals(replicated.get(container)) || !isHere(container)) {
             return Optional.empty();
         }
         try {
-            boolean kept = stream.keepsCopy(container, ChangeSender.FOLLOWER);
+            boolean kept = stream.isReplicaRetained(container, ChangeSender.FOLLOWER);
             if (isSent && kept) {
-                stream.endCopy(container, ChangeSender.FOLLOWER);
+                stream.endReplicaRetention(container, ChangeSender.FOLLOWER);
             } else if (!isSent && !kept) {
                 if (stream.isWriting(container)) {
                     // Clients write to this bucket here, so it is not a replica.
                     return Optional.empty();
                 }
-                stream.keepCopy(container, ChangeSender.FOLLOWER);
+                stream.retainReplica(container, ChangeSender.FOLLOWER);
             }
-            sent.put(container, isSent);
+            replicated.put(container, isSent);
             return Optional.empty();
         } catch (ObjectStoreException e) {
             LOG.warn("the replication state of bucket {} could not be updated", container, e);
@@ -497,7 +497,7 @@ public final class ChangeReceiver {
 
     private boolean keepsCopy(ContainerRef container) {
         try {
-            return stream.keepsCopy(container, ChangeSender.FOLLOWER);
+            return stream.isReplicaRetained(container, ChangeSender.FOLLOWER);
         } catch (ObjectStoreException _) {
             return false;
         }
@@ -511,7 +511,7 @@ public final class ChangeReceiver {
         }
     }
 
-    private void limit(AccountName account, Map<Limit, Long> limits) {
+    private void applyLimits(AccountName account, Map<Limit, Long> limits) {
         Map<Limit, Long> now = directory.ownLimits(account);
         for (Limit limit : Limit.values()) {
             if (!Optional.ofNullable(now.get(limit)).equals(Optional.ofNullable(limits.get(limit)))) {

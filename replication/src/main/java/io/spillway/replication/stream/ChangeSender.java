@@ -38,13 +38,13 @@ public final class ChangeSender {
     /** The name under which the peer site follows the change logs. */
     public static final String FOLLOWER = Section.SITE;
     /** No key of more than one character sorts before this one. */
-    private static final String LOWEST = "\u0001";
+    private static final String LOWEST_KEY = "\u0001";
     /** An object that is overwritten during this many transfers is marked late. */
-    private static final int TRIES = 5;
+    private static final int MAX_ATTEMPTS_PER_OBJECT = 5;
     /** If this many slots differ, they fit in a few sections. */
-    private static final int COMPARED = 1_000;
+    private static final int COMPARE_BATCH_SIZE = 1_000;
     /** Bounds the attempts to catch both sites at the same position while clients write. */
-    private static final int LOOKS = 1_000;
+    private static final int MAX_COMPARE_ATTEMPTS = 1_000;
 
     private final SiteDirectory directory;
     private final Link link;
@@ -54,12 +54,12 @@ public final class ChangeSender {
     private final SharedTargets shared;
     private final Map<ContainerRef, Progress> progress = new ConcurrentHashMap<>();
     /** Where each container's last listing ended; empty at the container's end. */
-    private final Map<ContainerRef, Optional<Mark>> listed = new ConcurrentHashMap<>();
+    private final Map<ContainerRef, Optional<Mark>> listingEnds = new ConcurrentHashMap<>();
     /** The containers whose initial sync started from nothing and is not complete yet. */
     private final Set<ContainerRef> firstSyncs = ConcurrentHashMap.newKeySet();
     /** This site's targets at the time when each container's remote references were last compared with the peer's. */
-    private final Map<ContainerRef, Set<String>> compared = new ConcurrentHashMap<>();
-    private final ObjectUploader transfers;
+    private final Map<ContainerRef, Set<String>> comparedTargets = new ConcurrentHashMap<>();
+    private final ObjectUploader uploader;
 
     /**
      * The timeouts of replication.
@@ -67,13 +67,13 @@ public final class ChangeSender {
      * @param bytes until a section is sent without an object's data, so that a large object does not block the rest
      * @param late until a failed object is retried
      * @param silence until the peer counts as unreachable
-     * @param turn until a container with more to send yields to others
+     * @param timeSlice until a container with more to send yields to others
      * @param answer until a call to the peer fails
      * @param large the size in bytes from which an object is sent separately, so that it blocks no smaller one
      */
-    public record Timeouts(Duration bytes, Duration late, Duration silence, Duration turn, Duration answer,
+    public record Timeouts(Duration bytes, Duration late, Duration silence, Duration timeSlice, Duration answer,
             long large) {
-        public static final Timeouts USUAL = new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(30),
+        public static final Timeouts DEFAULT = new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(30),
                 Duration.ofSeconds(5), Duration.ofSeconds(10), Duration.ofSeconds(30), 16 << 20);
     }
 
@@ -82,10 +82,10 @@ public final class ChangeSender {
      *
      * @param late the first slots whose data it lacks
      * @param lateSince when they were last tried
-     * @param most the maximum bytes of a section
+     * @param maxSectionBytes the maximum bytes of a section
      */
-    record Progress(Standing there, List<LateSlot> late, Instant lateSince, int most) {
-        boolean isWhole() {
+    record Progress(Standing there, List<LateSlot> late, Instant lateSince, int maxSectionBytes) {
+        boolean isFullySynced() {
             return there.whole() && late.isEmpty();
         }
     }
@@ -93,30 +93,30 @@ public final class ChangeSender {
     /** Which targets this site and the other one have. */
     interface SharedTargets {
         /** Returns the fingerprints of this site's targets. */
-        Set<String> here();
+        Set<String> localFingerprints();
 
         /**
          * Returns the fingerprints of the targets that both sites read, by name; empty until the peer has reported its
          * own.
          */
-        Optional<Map<String, String>> both();
+        Optional<Map<String, String>> commonFingerprints();
 
         /** Sends the account keys for shared targets and for server-side encryption. */
-        void tellKeys() throws IOException;
+        void sendKeys() throws IOException;
     }
 
     /** The format level that the peer last reported. */
-    private volatile int levelThere = FormatLevel.BASE.number();
+    private volatile int peerLevel = FormatLevel.BASE.number();
 
     /**
      * @param strict whether a container's changes wait for the bytes of those before them, however long that takes
      */
-    ChangeSender(SiteDirectory directory, ObjectUploader transfers, Link link, Timeouts timeouts, Clock clock,
+    ChangeSender(SiteDirectory directory, ObjectUploader uploader, Link link, Timeouts timeouts, Clock clock,
             Predicate<ContainerRef> strict, SharedTargets shared) {
         this.shared = shared;
         this.strict = strict;
         this.directory = directory;
-        this.transfers = transfers;
+        this.uploader = uploader;
         this.link = link;
         this.timeouts = timeouts;
         this.clock = clock;
@@ -128,16 +128,16 @@ public final class ChangeSender {
     }
 
     /** Forgets containers that are deleted or no longer sent. */
-    void keepOnly(Set<ContainerRef> containers) {
+    void retainOnly(Set<ContainerRef> containers) {
         progress.keySet().retainAll(containers);
         firstSyncs.retainAll(containers);
-        transfers.cancel(container -> !containers.contains(container));
+        uploader.cancel(container -> !containers.contains(container));
     }
 
     void forget(ContainerRef container) {
         progress.remove(container);
         firstSyncs.remove(container);
-        transfers.cancel(container::equals);
+        uploader.cancel(container::equals);
     }
 
     /**
@@ -147,51 +147,51 @@ public final class ChangeSender {
      * @return whether everything was sent
      */
     boolean send(ContainerRef container) throws IOException, ObjectStoreException {
-        return send(container, directory.stream().standing(container).position());
+        return send(container, directory.stream().replicationState(container).position());
     }
 
-    /** @param enough the position at which sending may stop */
-    private boolean send(ContainerRef container, long enough) throws IOException, ObjectStoreException {
+    /** @param targetPosition the position at which sending may stop */
+    private boolean send(ContainerRef container, long targetPosition) throws IOException, ObjectStoreException {
         long begun = System.nanoTime();
         Progress before = progress.get(container);
-        Progress now = before == null ? where(container) : before;
+        Progress now = before == null ? fetchProgress(container) : before;
         boolean points = pointsToTargets();
-        if (shared.both().isPresent() && stream().isPointing(container, FOLLOWER) != points
+        if (shared.commonFingerprints().isPresent() && stream().mayReferenceTargets(container, FOLLOWER) != points
                 || before == null && points) {
             // The peer may have divergent writes, so acknowledge only the common position.
             acknowledge(container, now.there(),
-                    Section.common(now.there().epochs(), stream().standing(container).epochs()));
+                    Section.lastCommonPosition(now.there().epochs(), stream().replicationState(container).epochs()));
         }
         boolean again = !now.late().isEmpty()
                 && (before == null || now.lateSince().plus(timeouts.late).isBefore(clock.instant())
-                        || transfers.anyEnded(container));
+                        || uploader.anyEnded(container));
         List<LateSlot> wanted = again ? now.late() : List.of();
         Map<VersionId, String> unsendable = new HashMap<>();
         Map<ObjectKey, Integer> tries = new HashMap<>();
-        boolean toldKeys = false;
+        boolean sentKeys = false;
         boolean repeated = false;
-        Optional<Section> next = next(container, now, wanted, unsendable);
+        Optional<Section> next = nextSection(container, now, wanted, unsendable);
         while (next.isPresent()) {
             Section section = next.get();
             requireLevel(section);
             boolean inOrder = strict.test(container);
-            boolean mayLackKeys = !toldKeys;
+            boolean mayLackKeys = !sentKeys;
             // Whether the next time slice can resume here, although it will not know which objects failed in this one.
-            boolean canRest = false;
+            boolean canYield = false;
             boolean arrived = false;
             if (inOrder) {
-                requireSound(section);
+                requireUndamaged(section);
             }
-            transfers.forgetEnded(container);
-            switch (link.say(new Message.Take(container, section, shared.here()))) {
-                case Message.Stands(Standing there, List<LateSlot> _, int _) when Section.common(section.epochs(),
+            uploader.forgetEnded(container);
+            switch (link.send(new Message.Take(container, section, shared.localFingerprints()))) {
+                case Message.Stands(Standing there, List<LateSlot> _, int _) when Section.lastCommonPosition(section.epochs(),
                         there.epochs()) < there.position() -> {
                     // The peer kept writing after this site was promoted, so it must set those writes aside.
-                    now = progress(link.say(new Message.GoBack(container,
-                            Section.common(section.epochs(), there.epochs()))));
+                    now = progress(link.send(new Message.GoBack(container,
+                            Section.lastCommonPosition(section.epochs(), there.epochs()))));
                     wanted = now.late();
                 }
-                case Message.Stands(Standing there, List<LateSlot> late, int most) -> {
+                case Message.Stands(Standing there, List<LateSlot> late, int maxSectionBytes) -> {
                     if (there.equals(now.there())
                             && (section.to() > there.position() || !section.epochs().equals(there.epochs()))) {
                         throw new IOException("the other site is at " + there + " and does not accept " + section.from()
@@ -200,43 +200,43 @@ public final class ChangeSender {
                     // There may be more late slots than one response lists.
                     boolean fewer = !wanted.isEmpty() && there.late() < now.there().late();
                     Instant tried = fewer ? Instant.EPOCH : clock.instant();
-                    now = new Progress(there, late, wanted.isEmpty() ? now.lateSince() : tried, most);
+                    now = new Progress(there, late, wanted.isEmpty() ? now.lateSince() : tried, maxSectionBytes);
                     wanted = fewer ? late : List.of();
                     unsendable.clear();
                     tries.clear();
-                    section.stretch().ifPresent(told -> listed.put(container, told.last()));
+                    section.stretch().ifPresent(told -> listingEnds.put(container, told.last()));
                     acknowledge(container, there, there.position());
-                    note(container, now);
-                    canRest = true;
+                    recordProgress(container, now);
+                    canYield = true;
                 }
                 case Message.Lacks(List<Message.Lacking> versions, Optional<Integer> streams) -> {
-                    Map<VersionId, String> overtaken = inOrder ? Map.of() : overtaken(section, versions, tries);
+                    Map<VersionId, String> overtaken = inOrder ? Map.of() : overwrittenTooOften(section, versions, tries);
                     unsendable.putAll(overtaken);
                     List<Message.Lacking> sent = versions.stream()
                             .filter(lacking -> !overtaken.containsKey(lacking.version())).toList();
-                    transfers.start(container, section, new Message.Lacks(sent, streams));
+                    uploader.start(container, section, new Message.Lacks(sent, streams));
                     if (streams.isPresent()) {
                         sendAhead(container, now, section);
                     }
-                    Map<VersionId, String> left = transfers.await(sent, inOrder ? timeouts.turn : timeouts.bytes);
+                    Map<VersionId, String> left = uploader.await(sent, inOrder ? timeouts.timeSlice : timeouts.bytes);
                     arrived = left.isEmpty() && overtaken.isEmpty();
-                    canRest = inOrder;
+                    canYield = inOrder;
                     if (!inOrder) {
                         unsendable.putAll(left);
-                    } else if (!left.values().stream().allMatch(ObjectUploader.ON_THEIR_WAY::equals)) {
-                        throw inOrder(section.items().stream()
+                    } else if (!left.values().stream().allMatch(ObjectUploader.IN_TRANSIT_REASON::equals)) {
+                        throw strictOrderBlocked(section.items().stream()
                                 .filter(item -> item instanceof Item.Version version
-                                        && !ObjectUploader.ON_THEIR_WAY
+                                        && !ObjectUploader.IN_TRANSIT_REASON
                                                 .equals(left.getOrDefault(version.version(),
-                                                        ObjectUploader.ON_THEIR_WAY)))
+                                                        ObjectUploader.IN_TRANSIT_REASON)))
                                 .map(Item::key).findFirst(), left.values().toString());
                     }
                 }
                 case Message.Unreadable _ when mayLackKeys -> {
-                    shared.tellKeys();
-                    toldKeys = true;
+                    shared.sendKeys();
+                    sentKeys = true;
                 }
-                case Message.Unreadable(List<Message.Reason> versions) when inOrder -> throw inOrder(
+                case Message.Unreadable(List<Message.Reason> versions) when inOrder -> throw strictOrderBlocked(
                         section.items().stream().filter(item -> item instanceof Item.Version version
                                 && version.version().equals(versions.getFirst().version())).map(Item::key).findFirst(),
                         versions.getFirst().reason());
@@ -251,11 +251,11 @@ public final class ChangeSender {
             if (repeated) {
                 continue;
             }
-            if (canRest && now.there().whole() && now.there().position() >= enough && wanted.isEmpty()) {
+            if (canYield && now.there().whole() && now.there().position() >= targetPosition && wanted.isEmpty()) {
                 return true;
             }
-            next = next(container, now, wanted, unsendable);
-            if (canRest && next.isPresent() && System.nanoTime() - begun > timeouts.turn.toNanos()) {
+            next = nextSection(container, now, wanted, unsendable);
+            if (canYield && next.isPresent() && System.nanoTime() - begun > timeouts.timeSlice.toNanos()) {
                 return false;
             }
         }
@@ -263,13 +263,13 @@ public final class ChangeSender {
     }
 
     /** Returns the versions that are overwritten faster than they can be sent, so that they block no others. */
-    private static Map<VersionId, String> overtaken(Section section, List<Message.Lacking> versions,
+    private static Map<VersionId, String> overwrittenTooOften(Section section, List<Message.Lacking> versions,
             Map<ObjectKey, Integer> tries) {
         Set<VersionId> lacking = versions.stream().map(Message.Lacking::version).collect(Collectors.toSet());
         Map<VersionId, String> overtaken = new HashMap<>();
         for (Item item : section.items()) {
             if (item instanceof Item.Version version && lacking.contains(version.version())
-                    && tries.merge(version.key(), 1, Integer::sum) > TRIES) {
+                    && tries.merge(version.key(), 1, Integer::sum) > MAX_ATTEMPTS_PER_OBJECT) {
                 overtaken.put(version.version(), "it is overwritten faster than it can be sent");
             }
         }
@@ -277,7 +277,7 @@ public final class ChangeSender {
     }
 
     private boolean pointsToTargets() {
-        return shared.both().filter(both -> !both.isEmpty()).isPresent();
+        return shared.commonFingerprints().filter(both -> !both.isEmpty()).isPresent();
     }
 
     private DirectoryStream stream() {
@@ -291,7 +291,7 @@ public final class ChangeSender {
      * @param common the last position in both sites' shared history
      */
     private void acknowledge(ContainerRef container, Standing there, long common) throws ObjectStoreException {
-        Optional<Map<String, String>> both = shared.both();
+        Optional<Map<String, String>> both = shared.commonFingerprints();
         if (both.isEmpty()) {
             directory.changeLog().acknowledge(FOLLOWER, container, there.position());
             return;
@@ -305,12 +305,12 @@ public final class ChangeSender {
      * so none is deleted until the sites have been compared.
      */
     private boolean knowsPointers(ContainerRef container, Standing there) {
-        return there.epochs().size() < 2 || shared.here().equals(compared.get(container));
+        return there.epochs().size() < 2 || shared.localFingerprints().equals(comparedTargets.get(container));
     }
 
     /** Compares a container after a role change, if the sites share a target. The caller must be its only sender. */
     void comparePointers(ContainerRef container) throws IOException, ObjectStoreException {
-        if (pointsToTargets() && !knowsPointers(container, known(container).there())) {
+        if (pointsToTargets() && !knowsPointers(container, knownProgress(container).there())) {
             String name = directory.findContainer(container).map(entry -> entry.name().value())
                     .orElse(container.value());
             OfBucket _ = compare(container, name, /* withReads= */ false);
@@ -318,16 +318,16 @@ public final class ChangeSender {
     }
 
     /** Fails if a small object, whose data travels inside the section, is damaged. */
-    private static void requireSound(Section section) throws IOException {
+    private static void requireUndamaged(Section section) throws IOException {
         for (Item item : section.items()) {
             if (item instanceof Item.Late(ObjectKey key, VersionId _, String reason)
-                    && reason.equals(Section.DAMAGED)) {
-                throw inOrder(Optional.of(key), reason);
+                    && reason.equals(Section.DAMAGED_REASON)) {
+                throw strictOrderBlocked(Optional.of(key), reason);
             }
         }
     }
 
-    private static IOException inOrder(Optional<ObjectKey> key, String reason) {
+    private static IOException strictOrderBlocked(Optional<ObjectKey> key, String reason) {
         return new IOException("the bucket is replicated in strict order, and is blocked by " + key.map(ObjectKey::value).orElse("an object")
                 + ": " + reason);
     }
@@ -335,31 +335,31 @@ public final class ChangeSender {
     /** Compares a container with the peer's, and resends what differs. The caller must be its only sender. */
     OfBucket compare(ContainerRef container, String name, boolean withReads) throws IOException, ObjectStoreException {
         // Equal ciphertext is useless to a secondary that has lost a key file.
-        shared.tellKeys();
+        shared.sendKeys();
         Optional<Mark> after = Optional.empty();
         long slots = 0;
         long bytes = 0;
         long mended = 0;
-        Set<String> targets = shared.here();
+        Set<String> targets = shared.localFingerprints();
         boolean points = pointsToTargets();
         Compared pair;
         do {
             pair = compare(container, after);
             if (!pair.equal()) {
                 mended++;
-                listAgain(container, after, pair.here.stretch().last());
+                resendRange(container, after, pair.here.stretch().last());
                 pair = compare(container, after);
-                if (!pair.equal() && known(container).late().isEmpty()) {
+                if (!pair.equal() && knownProgress(container).late().isEmpty()) {
                     throw new IOException("bucket " + name + " still differs after "
                             + after.map(mark -> mark.key().value()).orElse("its beginning")
                             + " although it was sent again, which is a bug; please report it");
                 }
             }
-            boolean lacksExemptions = levelThere >= FormatLevel.V25.number()
+            boolean lacksExemptions = peerLevel >= FormatLevel.V25.number()
                     && (!pair.here.exemptions().equals(pair.there.exemptions())
                             || withReads && !pair.here.reads().equals(pair.there.reads()));
-            if (pair.equal() && (lacksExemptions || points && pair.pointsToMore())) {
-                listAgain(container, after.isPresent() ? after : first(container), pair.here.stretch().last());
+            if (pair.equal() && (lacksExemptions || points && pair.peerHasMorePointers())) {
+                resendRange(container, after.isPresent() ? after : markBeforeFirst(container), pair.here.stretch().last());
             }
             slots += pair.here.slots();
             bytes += pair.here.bytes();
@@ -367,10 +367,10 @@ public final class ChangeSender {
         } while (after.isPresent());
         if (points) {
             // Any remote object that only the peer still references is outside this site's targets, or late.
-            compared.put(container, targets);
-            acknowledge(container, known(container).there(), known(container).there().position());
+            comparedTargets.put(container, targets);
+            acknowledge(container, knownProgress(container).there(), knownProgress(container).there().position());
         }
-        return new OfBucket(name, pair.here.position(), slots, bytes, mended, known(container).there().late());
+        return new OfBucket(name, pair.here.position(), slots, bytes, mended, knownProgress(container).there().late());
     }
 
     private record Compared(Check here, Check there) {
@@ -383,33 +383,33 @@ public final class ChangeSender {
          * Returns whether the peer reads from a target some data that this site stores locally. Resending the range
          * gives it that data.
          */
-        boolean pointsToMore() {
+        boolean peerHasMorePointers() {
             return there.remote() > here.remote();
         }
     }
 
     /** Returns a mark before the container's first slot. */
-    private Optional<Mark> first(ContainerRef container) throws ObjectStoreException {
-        return directory.changeLog().page(container, Optional.empty(), 1).slots().stream().findFirst()
+    private Optional<Mark> markBeforeFirst(ContainerRef container) throws ObjectStoreException {
+        return directory.changeLog().listVersions(container, Optional.empty(), 1).slots().stream().findFirst()
                 .map(held -> held.slot().key().value())
                 .map(key -> key.substring(0, key.offsetByCodePoints(key.length(), -1)))
-                .map(shorter -> new Mark(new ObjectKey(shorter.isEmpty() ? LOWEST : shorter), 0));
+                .map(shorter -> new Mark(new ObjectKey(shorter.isEmpty() ? LOWEST_KEY : shorter), 0));
     }
 
     /** Resends the slots between two marks, in as many sections as needed. */
-    private void listAgain(ContainerRef container, Optional<Mark> from, Optional<Mark> to)
+    private void resendRange(ContainerRef container, Optional<Mark> from, Optional<Mark> to)
             throws IOException, ObjectStoreException {
         Optional<Mark> at = from;
-        for (int i = 0; i < LOOKS; i++) {
-            Progress known = known(container);
+        for (int i = 0; i < MAX_COMPARE_ATTEMPTS; i++) {
+            Progress known = knownProgress(container);
             Standing there = known.there();
-            listed.remove(container);
+            listingEnds.remove(container);
             progress.put(container, new Progress(new Standing(there.epochs(), there.position(), /* whole= */ false, at,
-                    there.late(), there.complete()), known.late(), Instant.EPOCH, known.most()));
+                    there.late(), there.complete()), known.late(), Instant.EPOCH, known.maxSectionBytes()));
             while (!send(container)) {
                 // There is no need to yield, since no other container waits for this thread.
             }
-            Optional<Mark> end = listed.get(container);
+            Optional<Mark> end = listingEnds.get(container);
             // Without an end mark, pending changes were sent instead of the listing.
             if (end != null && (end.isEmpty() || to.isPresent() && !isBefore(end.get(), to.get()))) {
                 return;
@@ -425,20 +425,20 @@ public final class ChangeSender {
         return keys < 0 || keys == 0 && one.position() > other.position();
     }
 
-    private Progress known(ContainerRef container) throws IOException {
+    private Progress knownProgress(ContainerRef container) throws IOException {
         Progress known = progress.get(container);
-        return known == null ? where(container) : known;
+        return known == null ? fetchProgress(container) : known;
     }
 
     /** Compares a range with both sites at the same position, so that concurrent writes do not show as differences. */
     private Compared compare(ContainerRef container, Optional<Mark> after) throws IOException, ObjectStoreException {
-        for (int i = 0; i < LOOKS; i++) {
+        for (int i = 0; i < MAX_COMPARE_ATTEMPTS; i++) {
             while (!send(container, Long.MAX_VALUE)) {
                 // There is no need to yield, since no other container waits for this thread.
             }
-            Check here = directory.stream().check(container, after, COMPARED);
-            if (here.position() == known(container).there().position()
-                    && link.say(new Message.Compare(container, here)) instanceof Message.Compared(Check there)
+            Check here = directory.stream().check(container, after, COMPARE_BATCH_SIZE);
+            if (here.position() == knownProgress(container).there().position()
+                    && link.send(new Message.Compare(container, here)) instanceof Message.Compared(Check there)
                     && there.position() == here.position()) {
                 return new Compared(here, there);
             }
@@ -446,13 +446,13 @@ public final class ChangeSender {
         throw new IOException("the two sites could not be compared: one does not answer, or the bucket changes continuously");
     }
 
-    private Progress where(ContainerRef container) throws IOException {
-        Progress known = progress(link.say(new Message.Where(container)));
-        note(container, known);
+    private Progress fetchProgress(ContainerRef container) throws IOException {
+        Progress known = progress(link.send(new Message.Where(container)));
+        recordProgress(container, known);
         return known;
     }
 
-    private void note(ContainerRef container, Progress answered) {
+    private void recordProgress(ContainerRef container, Progress answered) {
         if (answered.there().whole()) {
             firstSyncs.remove(container);
         } else if (answered.there().position() == 0) {
@@ -463,22 +463,22 @@ public final class ChangeSender {
 
     private static Progress progress(Message.Answered answer) throws IOException {
         return switch (answer) {
-            case Message.Stands(Standing there, List<LateSlot> late, int most) ->
-                new Progress(there, late, Instant.EPOCH, most);
+            case Message.Stands(Standing there, List<LateSlot> late, int maxSectionBytes) ->
+                new Progress(there, late, Instant.EPOCH, maxSectionBytes);
             case Message.Failed(String reason) -> throw new IOException(reason);
             case Message.Answered other -> throw new IOException("the other site answered " + other);
         };
     }
 
-    private Optional<Section> next(ContainerRef container, Progress now, List<LateSlot> wanted,
+    private Optional<Section> nextSection(ContainerRef container, Progress now, List<LateSlot> wanted,
             Map<VersionId, String> unsendable) throws ObjectStoreException {
-        Map<String, String> readable = shared.both().orElse(Map.of());
+        Map<String, String> readable = shared.commonFingerprints().orElse(Map.of());
         // Deletes overtake omitted writes. That would break a strict order, and damage a copy that is only being listed again.
         boolean mayOmit = firstSyncs.contains(container) && !strict.test(container)
-                && levelThere >= FormatLevel.V25.number()
+                && peerLevel >= FormatLevel.V25.number()
                 && directory.levels().current().isAtLeast(FormatLevel.V25);
-        return stream().next(container, new Ask(FOLLOWER, now.there(), wanted, unsendable, readable, now.most(),
-                transfers.sectionData(), Optional.of(true).filter(_ -> mayOmit)));
+        return stream().nextSection(container, new Ask(FOLLOWER, now.there(), wanted, unsendable, readable, now.maxSectionBytes(),
+                uploader.sectionDataBytes(), Optional.of(true).filter(_ -> mayOmit)));
     }
 
     /** Starts on the bytes of the section after this one, so that the line stays full while this one is committed. */
@@ -488,29 +488,29 @@ public final class ChangeSender {
         Optional<Mark> seeded = section.stretch().map(Section.Stretch::last).orElse(there.seeded());
         Standing then = new Standing(section.epochs(), section.to(),
                 section.stretch().isPresent() ? seeded.isEmpty() : there.whole(), seeded, 0, section.complete());
-        Optional<Section> ahead = next(container, new Progress(then, List.of(), now.lateSince(), now.most()), List.of(),
+        Optional<Section> ahead = nextSection(container, new Progress(then, List.of(), now.lateSince(), now.maxSectionBytes()), List.of(),
                 Map.of());
-        List<Item.Version> apart = ahead.filter(next -> next.minimumLevel().number() <= levelThere).stream()
+        List<Item.Version> apart = ahead.filter(next -> next.minimumLevel().number() <= peerLevel).stream()
                 .flatMap(next -> ObjectUploader.versions(next).values().stream())
                 .filter(version -> version.metachunks() > 0 && version.body().isEmpty() && version.pointer().isEmpty())
                 .toList();
         if (!apart.isEmpty()
-                && link.say(new Message.Preview(container, apart, shared.here())) instanceof Message.Lacks lacks) {
-            transfers.start(container, ahead.orElseThrow(), lacks);
+                && link.send(new Message.Preview(container, apart, shared.localFingerprints())) instanceof Message.Lacks lacks) {
+            uploader.start(container, ahead.orElseThrow(), lacks);
         }
     }
 
-    void levelThere(int level) {
-        levelThere = level;
+    void setPeerLevel(int level) {
+        peerLevel = level;
     }
 
     /** An older site would drop what it does not know, and count as complete. */
     private void requireLevel(Section section) throws IOException {
         int needed = section.minimumLevel().number();
-        if (levelThere < needed) {
+        if (peerLevel < needed) {
             throw new IOException(
                     "the bucket has objects or settings of format level " + needed + ", and the other site has level "
-                            + levelThere + "; upgrade that site, then run there: spillway cluster upgrade finish");
+                            + peerLevel + "; upgrade that site, then run there: spillway cluster upgrade finish");
         }
     }
 }

@@ -44,7 +44,7 @@ public final class FunctionSync {
             return;
         }
         Message.Functions sent = next.get();
-        Message.Answered answer = link.say(sent);
+        Message.Answered answer = link.send(sent);
         Map<String, String> rows = new HashMap<>();
         if (answer instanceof Message.MissingRows(List<String> names)) {
             int size = 0;
@@ -85,7 +85,7 @@ public final class FunctionSync {
         Predicate<String> shared = rowsOf(accounts);
         for (String name : message.rows().keySet().stream().filter(shared)
                 .sorted(Comparator.comparing(SealedFunctions::isModule).reversed()).toList()) {
-            functions.adopt(name, message.rows().getOrDefault(name, ""));
+            functions.applyReplicatedRow(name, message.rows().getOrDefault(name, ""));
         }
         Map<String, String> here = digests(functions, accounts);
         // A new function precedes its module, and so fails closed. A new version follows its module, and so causes no outage.
@@ -100,7 +100,7 @@ public final class FunctionSync {
         for (String name : here.keySet().stream().sorted(Comparator.comparing(SealedFunctions::isModule)).toList()) {
             if (!message.digests().containsKey(name)
                     && !(SealedFunctions.isModule(name) && incomplete.contains(SealedFunctions.account(name)))) {
-                functions.adopt(name, "");
+                functions.applyReplicatedRow(name, "");
             }
         }
         return new Message.MissingRows(missing);

@@ -54,17 +54,17 @@ public final class ObjectUploader implements AutoCloseable {
     /**
      * The threads in each reader pool, one for large objects and one for the rest. Readers do not wait for responses.
      */
-    private static final int READERS = 8;
+    private static final int READERS_PER_POOL = 8;
     /** Objects in one request, each of which costs the other site a sync. */
-    private static final int BATCH = 32;
+    private static final int MAX_OBJECTS_PER_REQUEST = 32;
     /** The target transfer time of a section's data, which covers the round trips between two sections. */
     private static final double SECTION_SECONDS = 1.5;
     /** The bandwidth that is assumed until it is measured, in bytes per second. */
-    private static final double FIRST_RATE = 2 << 20;
-    private static final int PAGE = 64;
+    private static final double INITIAL_BYTES_PER_SECOND = 2 << 20;
+    private static final int PAGE_SIZE = 64;
     private static final CompletableFuture<Void> NOTHING_EARLIER = CompletableFuture.allOf();
     /** The reason given for a late object whose upload is still running. */
-    static final String ON_THEIR_WAY = "its bytes are on their way";
+    static final String IN_TRANSIT_REASON = "its bytes are on their way";
 
     private final SiteDirectory directory;
     private final ObjectReader reader;
@@ -77,8 +77,8 @@ public final class ObjectUploader implements AutoCloseable {
     /** Containers in which an upload has ended that a section did not wait for. */
     private final Set<ContainerRef> ended = ConcurrentHashMap.newKeySet();
     /** First in, first out, so that a section's objects go before those of the next. */
-    private final ExecutorService readers = Executors.newFixedThreadPool(READERS, Thread.ofVirtual().factory());
-    private final ExecutorService readersOfLarge = Executors.newFixedThreadPool(READERS, Thread.ofVirtual().factory());
+    private final ExecutorService readers = Executors.newFixedThreadPool(READERS_PER_POOL, Thread.ofVirtual().factory());
+    private final ExecutorService readersOfLarge = Executors.newFixedThreadPool(READERS_PER_POOL, Thread.ofVirtual().factory());
 
     /** @param result why the bytes did not arrive; empty if they did */
     private record Upload(ContainerRef container, Item.Version item, int staged,
@@ -125,13 +125,13 @@ public final class ObjectUploader implements AutoCloseable {
     }
 
     /** How many bytes of objects a section should wait for; 0 for as few as earlier releases expect. */
-    long sectionData() {
+    long sectionDataBytes() {
         long containers = uploads.values().stream().filter(upload -> !upload.result.isDone()).map(Upload::container)
                 .distinct().count();
         double rate = lane().bytesPerSecond();
         return pieces.isSerial()
                 ? 0
-                : (long) (SECTION_SECONDS * (rate > 0 ? rate : FIRST_RATE) / Math.max(1, containers));
+                : (long) (SECTION_SECONDS * (rate > 0 ? rate : INITIAL_BYTES_PER_SECOND) / Math.max(1, containers));
     }
 
     /** Returns whether the upload of a late object has ended since the last call. */
@@ -170,7 +170,7 @@ public final class ObjectUploader implements AutoCloseable {
 
     /** Starts to send what is lacking and not on its way yet. One thread at a time for each container. */
     void start(ContainerRef container, Section section, Message.Lacks lacks) {
-        pieces.limit(lacks.streams());
+        pieces.setStreamLimit(lacks.streams());
         Map<VersionId, Item.Version> items = versions(section);
         List<List<Upload>> batches = new ArrayList<>();
         long free = 0;
@@ -182,20 +182,20 @@ public final class ObjectUploader implements AutoCloseable {
             Upload upload = new Upload(container, item, lacking.staged(), new CompletableFuture<>());
             uploads.put(item.version(), upload);
             long size = item.head().storedSize();
-            meter.queued(container, size, upload.arrived());
+            meter.recordQueued(container, size, upload.arrived());
             if (pieces.isSerial() || item.pointer().isPresent() || item.metachunks() > 1
                     || size > Message.Pieces.MAX_BYTES / 2) {
                 (size < large ? readers : readersOfLarge).execute(() -> send(upload));
                 continue;
             }
-            if (batches.isEmpty() || size > free || batches.getLast().size() == BATCH) {
+            if (batches.isEmpty() || size > free || batches.getLast().size() == MAX_OBJECTS_PER_REQUEST) {
                 batches.add(new ArrayList<>());
                 free = Message.Pieces.MAX_BYTES;
             }
             batches.getLast().add(upload);
             free -= size;
         }
-        batches.forEach(batch -> readers.execute(() -> sendTogether(container, batch)));
+        batches.forEach(batch -> readers.execute(() -> sendBatch(container, batch)));
     }
 
     /** Waits for started uploads up to the timeout, and returns the reason for each one that has not arrived. */
@@ -214,7 +214,7 @@ public final class ObjectUploader implements AutoCloseable {
             return upload.result.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
             var _ = upload.result.thenRun(() -> ended.add(upload.container));
-            return Optional.of(ON_THEIR_WAY);
+            return Optional.of(IN_TRANSIT_REASON);
         } catch (ExecutionException e) {
             throw new IllegalStateException("an upload ends with a reason, never with an exception", e);
         } catch (InterruptedException _) {
@@ -223,8 +223,8 @@ public final class ObjectUploader implements AutoCloseable {
         }
     }
 
-    private void sendTogether(ContainerRef container, List<Upload> batch) {
-        try (PieceSender.Load load = pieces.load(container, /* large= */ false)) {
+    private void sendBatch(ContainerRef container, List<Upload> batch) {
+        try (PieceSender.PieceBatch load = pieces.newBatch(container, /* large= */ false)) {
             for (Upload upload : batch) {
                 if (upload.result.isDone()) {
                     continue;
@@ -253,17 +253,17 @@ public final class ObjectUploader implements AutoCloseable {
         Work work = meter.begin(upload.item.pointer().isPresent() ? 0 : upload.item.head().storedSize());
         try {
             CompletableFuture<?> answered = NOTHING_EARLIER;
-            List<Metachunk> page = behind(upload.container, upload.item, 0, upload.staged);
+            List<Metachunk> page = metachunksFrom(upload.container, upload.item, 0, upload.staged);
             while (!page.isEmpty() && !upload.result.isDone()) {
                 Metachunk last = page.getLast();
                 if (upload.item.pointer().isPresent()) {
                     try (var _ = Work.waitFor(Wait.LINE)) {
-                        sendPlaces(upload, upload.item.pointer().get().object(), page);
+                        sendLocations(upload, upload.item.pointer().get().object(), page);
                     }
                 } else {
                     answered = sendBytes(upload, page, answered);
                 }
-                page = behind(upload.container, upload.item, last.offset() + last.length(), last.index() + 1);
+                page = metachunksFrom(upload.container, upload.item, last.offset() + last.length(), last.index() + 1);
             }
             var _ = answered.thenRun(upload::succeed);
         } catch (IOException | ObjectStoreException | InterruptedException | ExecutionException | RuntimeException e) {
@@ -273,11 +273,11 @@ public final class ObjectUploader implements AutoCloseable {
         }
     }
 
-    private void sendPlaces(Upload upload, RemoteObject object, List<Metachunk> page) throws IOException {
+    private void sendLocations(Upload upload, RemoteObject object, List<Metachunk> page) throws IOException {
         if (!page.stream().allMatch(metachunk -> isIn(object, metachunk))) {
             // The version has moved out of that remote object, and the next section carries its new location.
             upload.succeed();
-        } else if (!(link.say(new Message.Places(upload.container, upload.item.key(), upload.item.version(),
+        } else if (!(link.send(new Message.Places(upload.container, upload.item.key(), upload.item.version(),
                 page)) instanceof Message.Here(long here) && here > page.getLast().index())) {
             throw new IOException("the other site did not accept its location in the target");
         }
@@ -292,7 +292,7 @@ public final class ObjectUploader implements AutoCloseable {
             content.select(new ByteRange(page.getFirst().offset(), page.stream().mapToLong(Metachunk::length).sum()));
             for (Metachunk metachunk : page) {
                 for (long at = 0; at < metachunk.length() && !upload.result.isDone();) {
-                    try (PieceSender.Load load = pieces.load(upload.container,
+                    try (PieceSender.PieceBatch load = pieces.newBatch(upload.container,
                             upload.item.head().storedSize() >= large)) {
                         at += load.add(upload.item.version(), piece(upload.item, metachunk, at), content);
                         answered = CompletableFuture.allOf(answered, upload.watch(load.send(answered)));
@@ -314,13 +314,13 @@ public final class ObjectUploader implements AutoCloseable {
     }
 
     /** Returns a page of a version's metachunks, starting at an index. */
-    private List<Metachunk> behind(ContainerRef container, Item.Version item, long offset, int index)
+    private List<Metachunk> metachunksFrom(ContainerRef container, Item.Version item, long offset, int index)
             throws ObjectStoreException {
         long from = offset;
-        List<Metachunk> page = directory.metachunks(container, item.version(), from, PAGE);
+        List<Metachunk> page = directory.metachunks(container, item.version(), from, PAGE_SIZE);
         while (!page.isEmpty() && page.getLast().index() < index) {
             from = page.getLast().offset() + page.getLast().length();
-            page = directory.metachunks(container, item.version(), from, PAGE);
+            page = directory.metachunks(container, item.version(), from, PAGE_SIZE);
         }
         return page.stream().filter(metachunk -> metachunk.index() >= index).toList();
     }
@@ -338,7 +338,7 @@ public final class ObjectUploader implements AutoCloseable {
     }
 
     /** Reads a piece of a version that the primary lacks, for its backfill. */
-    Message.Bytes lend(Message.LendBytes wanted) throws IOException, ObjectStoreException {
+    Message.Bytes readForBackfill(Message.LendBytes wanted) throws IOException, ObjectStoreException {
         Metachunk metachunk = directory.metachunks(wanted.container(), wanted.version().version(), wanted.offset(), 1)
                 .stream().findFirst().orElseThrow(() -> new IOException("the former primary no longer has the object either"));
         try (ObjectContent content = open(wanted.container(), wanted.version())) {

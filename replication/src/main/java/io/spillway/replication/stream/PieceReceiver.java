@@ -32,7 +32,7 @@ final class PieceReceiver {
     PieceReceiver(SiteDirectory directory, ArrivingChunks chunks) {
         this.directory = directory;
         this.chunks = chunks;
-        smallWrites = new Semaphore(chunks.smallWrites(), /* fair= */ true);
+        smallWrites = new Semaphore(chunks.smallWriteConcurrency(), /* fair= */ true);
     }
 
     private ContainerEntry entry(ContainerRef container) throws ObjectStoreException {
@@ -40,16 +40,16 @@ final class PieceReceiver {
                 .orElseThrow(() -> new ObjectStoreException.Damaged("container " + container + " is not here"));
     }
 
-    Message.Here take(Message.Bytes message) throws ObjectStoreException {
-        boolean taken = chunks.take(entry(message.container()), message.version(), message.piece(), message.bytes(),
+    Message.Here receive(Message.Bytes message) throws ObjectStoreException {
+        boolean taken = chunks.receivePiece(entry(message.container()), message.version(), message.piece(), message.bytes(),
                 IN_ORDER);
         return new Message.Here(taken ? message.piece().at() + message.bytes().remaining() : 0);
     }
 
-    Message.Received take(Message.Pieces message) throws ObjectStoreException {
+    Message.Received receive(Message.Pieces message) throws ObjectStoreException {
         ContainerEntry container = entry(message.container());
         if (message.parts().size() == 1) {
-            return take(container, message.parts().getFirst(), message.bytes());
+            return receive(container, message.parts().getFirst(), message.bytes());
         }
         List<CompletableFuture<Message.Received>> writes = new ArrayList<>();
         int at = 0;
@@ -57,7 +57,7 @@ final class PieceReceiver {
             ByteBuffer bytes = message.bytes().slice(at, part.length());
             at += part.length();
             smallWrites.acquireUninterruptibly();
-            writes.add(CompletableFuture.supplyAsync(() -> take(container, part, bytes), Thread::startVirtualThread)
+            writes.add(CompletableFuture.supplyAsync(() -> receive(container, part, bytes), Thread::startVirtualThread)
                     .whenComplete((_, _) -> smallWrites.release()));
         }
         List<Message.Received> results = writes.stream().map(CompletableFuture::join).toList();
@@ -65,10 +65,10 @@ final class PieceReceiver {
                 results.stream().flatMap(result -> result.failed().stream()).toList());
     }
 
-    private Message.Received take(ContainerEntry container, Message.Pieces.Part part, ByteBuffer bytes) {
+    private Message.Received receive(ContainerEntry container, Message.Pieces.Part part, ByteBuffer bytes) {
         try {
             return new Message.Received(
-                    !chunks.take(container, part.version(), part.piece(), bytes, TransferMemory.NODE), List.of());
+                    !chunks.receivePiece(container, part.version(), part.piece(), bytes, TransferMemory.NODE), List.of());
         } catch (ObjectStoreException e) {
             return new Message.Received(false,
                     List.of(new Message.Reason(part.version(), String.valueOf(e.getMessage()))));
@@ -76,7 +76,7 @@ final class PieceReceiver {
     }
 
     /** Stages the metachunks that do not fit the section's log entry. The primary cannot know how many volumes each names here. */
-    List<Arrived> fit(ContainerRef container, Section section, List<Arrived> arrived) throws ObjectStoreException {
+    List<Arrived> stageOverflow(ContainerRef container, Section section, List<Arrived> arrived) throws ObjectStoreException {
         if (arrived.isEmpty()) {
             return arrived;
         }
@@ -90,7 +90,7 @@ final class PieceReceiver {
                 continue;
             }
             // Staging the same files twice would make them garbage.
-            if (chunks.taken(container, each.write())) {
+            if (chunks.markCommitted(container, each.write())) {
                 chunks.stage(entry(container), Objects.requireNonNull(versions.get(each.version())).key(),
                         each.version(), each.write(), each.unstaged());
             }

@@ -33,16 +33,16 @@ import io.spillway.replication.site.Intervals;
 
 /** Sends pieces concurrently, as many as fill the line. This is the one place that repeats a lost or straggling piece. */
 final class PieceSender implements AutoCloseable {
-    private static final int ATTEMPTS = 4;
+    private static final int MAX_ATTEMPTS = 4;
     /** How often a waiting thread checks for a straggling request or for free memory. */
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
     /** Buffers outside the budget, each for large and for other objects, so that replication never stops for lack of memory. */
-    private static final int OWN_BUFFERS = 2;
+    private static final int RESERVED_BUFFERS = 2;
 
     private final Link link;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-    private final Semaphore ownOfLarge = new Semaphore(OWN_BUFFERS);
-    private final Semaphore ownOfOthers = new Semaphore(OWN_BUFFERS);
+    private final Semaphore reservedForLarge = new Semaphore(RESERVED_BUFFERS);
+    private final Semaphore reservedForSmall = new Semaphore(RESERVED_BUFFERS);
     /** Lets one piece of a smaller object bypass the queue of large ones. */
     private final Semaphore overtaking = new Semaphore(1);
     /** A buffer lives long enough to be promoted, so new ones would cause full collections. Emptied when none is in use. */
@@ -56,7 +56,7 @@ final class PieceSender implements AutoCloseable {
     }
 
     /** Adopts the stream limit from the peer's latest response. */
-    synchronized void limit(Optional<Integer> there) {
+    synchronized void setStreamLimit(Optional<Integer> there) {
         if (!there.equals(streams)) {
             streams = there;
             lane = new Lane(Math.min(Message.Pieces.STREAMS, there.orElse(Integer.MAX_VALUE)));
@@ -78,17 +78,17 @@ final class PieceSender implements AutoCloseable {
     }
 
     /** Waits for a buffer. Buffers take half of the budget at most, because the transport may hold a sealed copy of each. */
-    Load load(ContainerRef container, boolean large) throws InterruptedException {
-        Semaphore own = large ? ownOfLarge : ownOfOthers;
+    PieceBatch newBatch(ContainerRef container, boolean large) throws InterruptedException {
+        Semaphore own = large ? reservedForLarge : reservedForSmall;
         try (var _ = Work.waitFor(Wait.QUEUE)) {
-            for (long wait = 0; !own.tryAcquire(wait, TimeUnit.MILLISECONDS); wait = LOOK_MILLIS) {
+            for (long wait = 0; !own.tryAcquire(wait, TimeUnit.MILLISECONDS); wait = POLL_MILLIS) {
                 Optional<TransferMemory.Lease> lease = TransferMemory.NODE.reserveSpare(Message.Pieces.MAX_BYTES);
                 if (lease.isPresent()) {
-                    return new Load(container, large, lease.get()::close);
+                    return new PieceBatch(container, large, lease.get()::close);
                 }
             }
         }
-        return new Load(container, large, own::release);
+        return new PieceBatch(container, large, own::release);
     }
 
     private synchronized ByteBuffer takeBuffer() {
@@ -96,7 +96,7 @@ final class PieceSender implements AutoCloseable {
         return free.isEmpty() ? ByteBuffer.allocate(Message.Pieces.MAX_BYTES) : free.pop().clear();
     }
 
-    private synchronized void giveBack(Optional<ByteBuffer> buffer) {
+    private synchronized void releaseBuffer(Optional<ByteBuffer> buffer) {
         buffer.ifPresent(free::push);
         if (--inUse == 0) {
             free.clear();
@@ -104,7 +104,7 @@ final class PieceSender implements AutoCloseable {
     }
 
     /** The pieces of one request. Closing it frees the buffer, unless it was sent. */
-    final class Load implements AutoCloseable {
+    final class PieceBatch implements AutoCloseable {
         private final ContainerRef container;
         private final boolean large;
         private final Runnable release;
@@ -114,7 +114,7 @@ final class PieceSender implements AutoCloseable {
         /** A request that was given up may still read the buffer. */
         private boolean reusable = true;
 
-        private Load(ContainerRef container, boolean large, Runnable release) {
+        private PieceBatch(ContainerRef container, boolean large, Runnable release) {
             this.container = container;
             this.large = large;
             this.release = release;
@@ -131,7 +131,7 @@ final class PieceSender implements AutoCloseable {
             }
             buffer.position(buffer.position() + length);
             parts.add(new Message.Pieces.Part(version, piece, length));
-            Work.moved(Work.Point.COPY, length);
+            Work.recordBytes(Work.Point.COPY, length);
             return length;
         }
 
@@ -173,13 +173,13 @@ final class PieceSender implements AutoCloseable {
                 var _ = earlier.get();
                 reusable = false;
                 answer = slot
-                        .call(() -> link.say(new Message.Bytes(container, first.version(), first.piece(), buffer)));
+                        .call(() -> link.send(new Message.Bytes(container, first.version(), first.piece(), buffer)));
                 reusable = true;
             } else {
-                answer = say(slot);
+                answer = sendWithRetries(slot);
                 if (answer instanceof Message.Received received && received.early()) {
                     var _ = earlier.get();
-                    answer = say(slot);
+                    answer = sendWithRetries(slot);
                 }
             }
             List<Message.Reason> failed = switch (answer) {
@@ -192,20 +192,20 @@ final class PieceSender implements AutoCloseable {
             return failed;
         }
 
-        private Message.Answered say(Lane.Slot slot) throws InterruptedException, ExecutionException {
+        private Message.Answered sendWithRetries(Lane.Slot slot) throws InterruptedException, ExecutionException {
             Message.Pieces message = new Message.Pieces(container, parts, buffer);
             for (int attempt = 1;; attempt++) {
-                Future<Message.Answered> request = threads.submit(() -> slot.call(() -> link.say(message)));
+                Future<Message.Answered> request = threads.submit(() -> slot.call(() -> link.send(message)));
                 try {
                     Optional<Message.Answered> answer = unlessStraggling(request, slot);
                     if (answer.isPresent()) {
                         return answer.get();
                     }
                 } catch (ExecutionException e) {
-                    if (attempt >= ATTEMPTS) {
+                    if (attempt >= MAX_ATTEMPTS) {
                         throw e;
                     }
-                    Thread.sleep(Intervals.PAUSE.multipliedBy(attempt - 1L));
+                    Thread.sleep(Intervals.POLL.multipliedBy(attempt - 1L));
                 } finally {
                     request.cancel(true);
                     reusable &= request.state() == Future.State.SUCCESS;
@@ -214,7 +214,7 @@ final class PieceSender implements AutoCloseable {
         }
 
         private void free() {
-            giveBack(Optional.of(buffer).filter(_ -> reusable));
+            releaseBuffer(Optional.of(buffer).filter(_ -> reusable));
             release.run();
         }
 
@@ -230,7 +230,7 @@ final class PieceSender implements AutoCloseable {
             throws InterruptedException, ExecutionException {
         while (true) {
             try {
-                return Optional.of(request.get(LOOK_MILLIS, TimeUnit.MILLISECONDS));
+                return Optional.of(request.get(POLL_MILLIS, TimeUnit.MILLISECONDS));
             } catch (TimeoutException _) {
                 if (slot.repeatAsStraggler()) {
                     return Optional.empty();

@@ -28,17 +28,17 @@ import io.spillway.cluster.directory.Section.Pointer;
 /** Verifies that this site can read a remote object, by reading one block, before it relies on a pointer to it. */
 public final class PointerVerifier {
     /** Verified remote objects are cached, because many versions share one. */
-    private static final int KNOWN = 4096;
+    private static final int MAX_CACHE_ENTRIES = 4096;
     /** Cache entries expire, because an object may be deleted or damaged later. */
-    private static final Duration LATELY = Duration.ofMinutes(1);
-    private static final int AT_ONCE = 16;
+    private static final Duration CACHE_TTL = Duration.ofMinutes(1);
+    private static final int MAX_CONCURRENT_READS = 16;
     /** A slow target must not stall the primary's call. An object that is not read in time is late, and is retried. */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final RemoteChunks chunks;
     private final ExecutorService threads;
-    private final Semaphore places = new Semaphore(AT_ONCE);
-    private final Cache<RemoteObject, Boolean> known = Caffeine.newBuilder().maximumSize(KNOWN).expireAfterWrite(LATELY)
+    private final Semaphore readPermits = new Semaphore(MAX_CONCURRENT_READS);
+    private final Cache<RemoteObject, Boolean> verified = Caffeine.newBuilder().maximumSize(MAX_CACHE_ENTRIES).expireAfterWrite(CACHE_TTL)
             .executor(Runnable::run).build();
 
     public PointerVerifier(RemoteChunks chunks, ExecutorService threads) {
@@ -47,26 +47,26 @@ public final class PointerVerifier {
     }
 
     /** Returns the reason for each remote object that cannot be read here. */
-    Map<RemoteObject, String> unreadable(Map<RemoteObject, Pointer> pointers) {
+    Map<RemoteObject, String> findUnreadable(Map<RemoteObject, Pointer> pointers) {
         Map<RemoteObject, Future<Optional<String>>> running = new HashMap<>();
         pointers.forEach((object, pointer) -> {
-            if (known.getIfPresent(object) == null) {
+            if (verified.getIfPresent(object) == null) {
                 running.put(object, threads.submit(() -> problem(pointer.first())));
             }
         });
         long end = System.nanoTime() + TIMEOUT.toNanos();
         Map<RemoteObject, String> problems = new HashMap<>();
-        running.forEach((object, proof) -> await(proof, end).ifPresentOrElse(
+        running.forEach((object, verification) -> await(verification, end).ifPresentOrElse(
                 problem -> problems.put(object, "the other site cannot read it: " + problem),
-                () -> known.put(object, true)));
+                () -> verified.put(object, true)));
         return problems;
     }
 
-    private static Optional<String> await(Future<Optional<String>> proof, long end) {
+    private static Optional<String> await(Future<Optional<String>> verification, long end) {
         try {
-            return proof.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+            return verification.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
-            boolean _ = proof.cancel(true);
+            boolean _ = verification.cancel(true);
             return Optional.of("its target does not answer there");
         } catch (ExecutionException e) {
             return Optional.of(String.valueOf(e.getCause()));
@@ -80,9 +80,9 @@ public final class PointerVerifier {
         if (!(metachunk.location() instanceof Location.Remote(RemoteCopy copy))) {
             return Optional.of("it is in no target");
         }
-        places.acquire();
+        readPermits.acquire();
         try {
-            return isAsWritten(copy, metachunk)
+            return firstBlockMatches(copy, metachunk)
                     ? Optional.empty()
                     : Optional.of("target " + copy.target() + " returned data with a checksum mismatch");
         } catch (ObjectStoreException.Archived _) {
@@ -91,11 +91,11 @@ public final class PointerVerifier {
         } catch (ObjectStoreException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         } finally {
-            places.release();
+            readPermits.release();
         }
     }
 
-    private boolean isAsWritten(RemoteCopy copy, Metachunk metachunk) throws ObjectStoreException {
+    private boolean firstBlockMatches(RemoteCopy copy, Metachunk metachunk) throws ObjectStoreException {
         ByteBuffer block = ByteBuffer.allocate((int) Math.min(metachunk.length(), BlockChecksums.BLOCK_BYTES));
         try (RemoteChunks.RemoteBytes bytes = chunks.open(copy, new ByteRange(0, block.capacity()))) {
             int read = 0;

@@ -22,47 +22,47 @@ import io.spillway.replication.site.SiteContext;
 /** Tracks which buckets are replicated, and which have a retained site replica that no longer changes. */
 public final class ReplicatedBuckets {
     /** Marks local buckets that the peer's patterns must not select. */
-    private static final String OWN = "own";
+    private static final String LOCAL_MARK = "own";
     /** Marks buckets that the secondary did not accept. A failover must not set their objects aside, even after a restart. */
-    private static final String REFUSED = "refused";
+    private static final String REFUSED_MARK = "refused";
 
-    private final SiteContext members;
+    private final SiteContext siteContext;
     private final SealedSites sites;
     private final SiteDirectory directory;
     private final DirectoryStream stream;
-    private final Ends ends;
+    private final ReplicationStopper stopper;
     private final Predicate<ContainerRef> refused;
     /** The buckets that are no longer replicated, and whose replica the peer retains. */
-    private volatile Set<ContainerRef> copies = Set.of();
-    private volatile List<String> keptThere = List.of();
-    private volatile int choices;
+    private volatile Set<ContainerRef> retainedAtPeer = Set.of();
+    private volatile List<String> deletedButRetained = List.of();
+    private volatile int selectionVersion;
 
     /** Stops the replication of a bucket. */
-    interface Ends {
+    interface ReplicationStopper {
         /**
          * Once this returns, no change is sent, so no later delete reaches the replica.
          *
          * @param forGood whether patterns and policies can no longer select the bucket
          */
-        void end(ContainerRef container, boolean forGood) throws IOException, ObjectStoreException;
+        void stopReplicating(ContainerRef container, boolean forGood) throws IOException, ObjectStoreException;
     }
 
-    ReplicatedBuckets(SiteContext members, Ends ends, Predicate<ContainerRef> refused) {
-        this.members = members;
-        this.sites = members.sites();
-        this.directory = members.directory();
+    ReplicatedBuckets(SiteContext siteContext, ReplicationStopper stopper, Predicate<ContainerRef> refused) {
+        this.siteContext = siteContext;
+        this.sites = siteContext.sites();
+        this.directory = siteContext.directory();
         this.stream = directory.stream();
-        this.ends = ends;
+        this.stopper = stopper;
         this.refused = refused;
     }
 
     /** Returns a counter of selection changes in this session. */
-    int choices() {
-        return choices;
+    int selectionVersion() {
+        return selectionVersion;
     }
 
     public List<ContainerEntry> containers() {
-        return members.accounts().stream().flatMap(account -> directory.containersOf(account).stream()).toList();
+        return siteContext.accounts().stream().flatMap(account -> directory.containersOf(account).stream()).toList();
     }
 
     /**
@@ -70,84 +70,84 @@ public final class ReplicatedBuckets {
      *
      * @param deleted those whose buckets are deleted here
      */
-    void hearOfCopies(List<ContainerRef> copied, List<String> deleted) {
-        copies = Set.copyOf(copied);
-        keptThere = deleted;
+    void setRetainedAtPeer(List<ContainerRef> copied, List<String> deleted) {
+        retainedAtPeer = Set.copyOf(copied);
+        deletedButRetained = deleted;
     }
 
     /** Records that the peer retains a replica, before the peer reports it. */
-    void hearOfCopy(ContainerRef container) {
-        Set<ContainerRef> more = new HashSet<>(copies);
+    void addRetainedAtPeer(ContainerRef container) {
+        Set<ContainerRef> more = new HashSet<>(retainedAtPeer);
         more.add(container);
-        copies = Set.copyOf(more);
+        retainedAtPeer = Set.copyOf(more);
     }
 
     /** Returns the buckets that are deleted here, and whose replica the peer retains. */
-    public List<String> keptThere() {
-        return keptThere;
+    public List<String> deletedButRetained() {
+        return deletedButRetained;
     }
 
     /**
      * Returns whether a bucket is replicated, or about to be. That includes one whose initial sync to this site never
      * finished, since the peer has the rest.
      */
-    public boolean isSent(Site site, ContainerEntry container) throws ObjectStoreException {
-        return stream.isFollowed(container.ref(), ChangeSender.FOLLOWER) || !keepsCopy(container)
-                && (isChosen(site, site.buckets(), container) || !stream.isWriting(container.ref()));
+    public boolean isReplicated(Site site, ContainerEntry container) throws ObjectStoreException {
+        return stream.isFollowed(container.ref(), ChangeSender.FOLLOWER) || !isReplicaRetained(container)
+                && (isSelected(site, site.buckets(), container) || !stream.isWriting(container.ref()));
     }
 
     /** Returns whether the peer has reported a retained replica of a bucket. */
-    public boolean isCopied(ContainerRef container) {
-        return copies.contains(container);
+    public boolean isRetainedAtPeer(ContainerRef container) {
+        return retainedAtPeer.contains(container);
     }
 
     /** Marks every never-replicated bucket as local, because the peer is now primary and selects the buckets. */
-    public void keepOwn() throws ObjectStoreException {
+    public void markLocal() throws ObjectStoreException {
         for (ContainerEntry container : containers()) {
             if (stream.isWriting(container.ref()) && !stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)
-                    && !isOwn(container)) {
-                keepOwn(container);
+                    && !isLocal(container)) {
+                markLocal(container);
             }
         }
     }
 
-    public void keepOwn(ContainerEntry container) throws ObjectStoreException {
-        stream.keepCopy(container.ref(), OWN);
+    public void markLocal(ContainerEntry container) throws ObjectStoreException {
+        stream.retainReplica(container.ref(), LOCAL_MARK);
     }
 
-    public boolean isOwn(ContainerEntry container) throws ObjectStoreException {
-        return stream.keepsCopy(container.ref(), OWN);
+    public boolean isLocal(ContainerEntry container) throws ObjectStoreException {
+        return stream.isReplicaRetained(container.ref(), LOCAL_MARK);
     }
 
     public boolean wasRefused(ContainerEntry container) throws ObjectStoreException {
-        return stream.keepsCopy(container.ref(), REFUSED);
+        return stream.isReplicaRetained(container.ref(), REFUSED_MARK);
     }
 
     void markRefused(ContainerEntry container) throws ObjectStoreException {
         // An earlier release would not remove the mark.
         if (directory.levels().current().isAtLeast(FormatLevel.V25) && stream.isWriting(container.ref())
                 && !wasRefused(container)) {
-            stream.keepCopy(container.ref(), REFUSED);
+            stream.retainReplica(container.ref(), REFUSED_MARK);
         }
     }
 
     /** Returns whether a pattern or policy selects a bucket. Patterns skip buckets marked as local. */
-    private boolean isChosen(Site site, List<String> patterns, ContainerEntry container) throws ObjectStoreException {
-        return members.isChosen(site, isOwn(container) ? List.of() : patterns, container);
+    private boolean isSelected(Site site, List<String> patterns, ContainerEntry container) throws ObjectStoreException {
+        return siteContext.isSelected(site, isLocal(container) ? List.of() : patterns, container);
     }
 
     /** Returns whether one site retains the bucket's replica unchanged, so that neither replicates it. */
-    public boolean keepsCopy(ContainerEntry container) throws ObjectStoreException {
-        return stream.keepsCopy(container.ref(), ChangeSender.FOLLOWER);
+    public boolean isReplicaRetained(ContainerEntry container) throws ObjectStoreException {
+        return stream.isReplicaRetained(container.ref(), ChangeSender.FOLLOWER);
     }
 
     /** Subscribes the peer to a bucket, unless it was deselected while it was being announced. */
     synchronized void follow(ContainerEntry container) throws ObjectStoreException {
         if (wasRefused(container)) {
-            stream.endCopy(container.ref(), REFUSED);
+            stream.endReplicaRetention(container.ref(), REFUSED_MARK);
         }
         Optional<Site> site = sites.find();
-        if (site.isPresent() && isSent(site.get(), container)) {
+        if (site.isPresent() && isReplicated(site.get(), container)) {
             stream.follow(container.ref(), ChangeSender.FOLLOWER);
         }
     }
@@ -160,41 +160,41 @@ public final class ReplicatedBuckets {
      */
     public synchronized void replicate(Site site, List<String> again, Predicate<ContainerRef> concerned)
             throws IOException {
-        requireWrites(site);
+        requirePrimary(site);
         try {
-            List<ContainerEntry> rejoining = rejoining(site, again);
-            sites.change(same -> same.getting(site.buckets()).inOrder(site.strict()));
+            List<ContainerEntry> rejoining = bucketsToResume(site, again);
+            sites.update(same -> same.withBuckets(site.buckets()).withStrictOrder(site.strict()));
             for (ContainerEntry container : rejoining) {
-                stream.endCopy(container.ref(), ChangeSender.FOLLOWER);
+                stream.endReplicaRetention(container.ref(), ChangeSender.FOLLOWER);
             }
             for (ContainerEntry container : containers()) {
-                if (isOwn(container) && members.isChosen(site, site.buckets(), container)) {
-                    stream.endCopy(container.ref(), OWN);
+                if (isLocal(container) && siteContext.isSelected(site, site.buckets(), container)) {
+                    stream.endReplicaRetention(container.ref(), LOCAL_MARK);
                 }
-                if (concerned.test(container.ref()) && !members.isChosen(site, site.buckets(), container)) {
-                    ends.end(container.ref(), /* forGood= */ false);
+                if (concerned.test(container.ref()) && !siteContext.isSelected(site, site.buckets(), container)) {
+                    stopper.stopReplicating(container.ref(), /* forGood= */ false);
                 }
             }
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
-        choices++;
+        selectionVersion++;
     }
 
-    private static void requireWrites(Site site) throws IOException {
+    private static void requirePrimary(Site site) throws IOException {
         if (site.role() != Role.WRITES) {
             throw new IOException("this site is the secondary; select the replicated buckets on the primary");
         }
     }
 
     /** Returns the buckets that would stop replicating with these patterns. */
-    public List<ContainerEntry> ending(Site site, List<String> patterns) throws IOException {
-        requireWrites(site);
+    public List<ContainerEntry> bucketsDroppedBy(Site site, List<String> patterns) throws IOException {
+        requirePrimary(site);
         List<ContainerEntry> ending = new ArrayList<>();
         try {
             for (ContainerEntry container : containers()) {
-                if (!members.isChosen(site, patterns, container) && stream.isWriting(container.ref())
-                        && isSent(site, container)) {
+                if (!siteContext.isSelected(site, patterns, container) && stream.isWriting(container.ref())
+                        && isReplicated(site, container)) {
                     ending.add(container);
                 }
             }
@@ -207,8 +207,8 @@ public final class ReplicatedBuckets {
     /**
      * Stops replicating buckets, regardless of patterns and policies. Nothing changes if one of them cannot be stopped.
      */
-    public synchronized void end(Site site, List<String> names) throws IOException {
-        requireWrites(site);
+    public synchronized void stopReplicating(Site site, List<String> names) throws IOException {
+        requirePrimary(site);
         try {
             List<ContainerEntry> ending = new ArrayList<>();
             for (String name : names) {
@@ -218,7 +218,7 @@ public final class ReplicatedBuckets {
                     throw new IOException("bucket " + name + " is a site replica here, and site " + site.name()
                             + " has the original; end its replication there when that site is the primary");
                 }
-                if (!keepsCopy(container) && !isSent(site, container) && !isCopied(container.ref())) {
+                if (!isReplicaRetained(container) && !isReplicated(site, container) && !isRetainedAtPeer(container.ref())) {
                     throw new IOException("bucket " + name + " is not replicated to site " + site.name());
                 }
                 if (refused.test(container.ref()) && !stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
@@ -228,31 +228,31 @@ public final class ReplicatedBuckets {
                 ending.add(container);
             }
             for (ContainerEntry container : ending) {
-                ends.end(container.ref(), /* forGood= */ true);
+                stopper.stopReplicating(container.ref(), /* forGood= */ true);
             }
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
-        choices++;
+        selectionVersion++;
     }
 
-    private List<ContainerEntry> rejoining(Site site, List<String> again) throws IOException, ObjectStoreException {
+    private List<ContainerEntry> bucketsToResume(Site site, List<String> again) throws IOException, ObjectStoreException {
         List<ContainerEntry> rejoining = new ArrayList<>();
         for (String name : again) {
             Optional<ContainerEntry> container = containers().stream()
                     .filter(each -> each.name().value().equals(name)).findFirst();
-            if (keptThere.contains(name)) {
+            if (deletedButRetained.contains(name)) {
                 throw new IOException("bucket " + name + " was deleted here, so its copy at site " + site.name()
                         + " stays as it is; replicate a bucket of another name");
             }
-            if (container.isEmpty() || !keepsCopy(container.get()) && !isCopied(container.get().ref())) {
+            if (container.isEmpty() || !isReplicaRetained(container.get()) && !isRetainedAtPeer(container.get().ref())) {
                 throw new IOException("bucket " + name + " has no retained site replica; spillway site status lists those that do");
             }
             if (!stream.isWriting(container.get().ref())) {
                 throw new IOException("bucket " + name + " is a site replica here, and site " + site.name()
                         + " has the original; fail over to that site first");
             }
-            if (!members.isChosen(site, site.buckets(), container.get())) {
+            if (!siteContext.isSelected(site, site.buckets(), container.get())) {
                 throw new IOException("bucket " + name + " is not selected for replication; name it with --buckets too");
             }
             rejoining.add(container.get());

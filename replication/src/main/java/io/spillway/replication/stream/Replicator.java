@@ -56,161 +56,161 @@ import org.slf4j.LoggerFactory;
 public final class Replicator implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
     /** An announcement that the peer did not fully accept is repeated at this interval. */
-    private static final Duration MENDING = Duration.ofSeconds(5);
+    private static final Duration REANNOUNCE_INTERVAL = Duration.ofSeconds(5);
     /** An object that has been late this long no longer blocks a switchover. */
-    private static final Duration HOPELESS = Duration.ofSeconds(60);
-    private static final int BUCKETS_AT_ONCE = Hardware.here().scale(4, 16, 128);
-    private static final int PAGE = 1000;
+    private static final Duration LATE_OBJECT_GRACE = Duration.ofSeconds(60);
+    private static final int MAX_CONCURRENT_BUCKETS = Hardware.detect().poolSize(4, 16, 128);
+    private static final int PAGE_SIZE = 1000;
 
-    private final SiteContext members;
+    private final SiteContext siteContext;
     private final SealedSites sites;
     private final SiteDirectory directory;
     private final DirectoryStream stream;
     private final Link link;
-    private final ObjectUploader transfers;
+    private final ObjectUploader uploader;
     private final SyncMeter meter;
     private final ChangeSender sender;
-    private final Backfill retrieval;
+    private final Backfill backfill;
     private final SharedTargetSync targets;
     private final FunctionSync functions;
     private final SettingsSync settings;
     private final AtomicBoolean sendsExemptions = new AtomicBoolean();
-    private final ReplicatedBuckets chosen;
-    private boolean looked;
-    private final Duration silence;
+    private final ReplicatedBuckets replicatedBuckets;
+    private boolean backfillChecked;
+    private final Duration peerTimeout;
     private final ExecutorService threads;
     /** The semaphore is fair, so that buckets with a large backlog block no others. */
-    private final Semaphore bucketPlaces = new Semaphore(BUCKETS_AT_ONCE, /* fair= */ true);
+    private final Semaphore bucketPermits = new Semaphore(MAX_CONCURRENT_BUCKETS, /* fair= */ true);
     /** Buckets that are being sent. */
     private final Set<ContainerRef> sending = ConcurrentHashMap.newKeySet();
     /** Serializes announcements, so that a later one is never older. */
-    private final Lock telling = new ReentrantLock();
+    private final Lock announceLock = new ReentrantLock();
     private final Map<ContainerRef, String> problems = new ConcurrentHashMap<>();
     /** The buckets whose state at the peer is unknown, because the request for it failed. */
-    private final Set<ContainerRef> unheard = ConcurrentHashMap.newKeySet();
+    private final Set<ContainerRef> unknownAtPeer = ConcurrentHashMap.newKeySet();
     /** For each bucket, the position that a reverted secondary has to reach again. */
-    private final Map<ContainerRef, Long> owed = new ConcurrentHashMap<>();
-    private volatile Map<String, String> stillThere = Map.of();
+    private final Map<ContainerRef, Long> resendUpTo = new ConcurrentHashMap<>();
+    private volatile Map<String, String> pendingDeletions = Map.of();
     /**
      * The buckets that the peer could not create, with reasons that are more useful than the resulting send failures.
      */
     private volatile Map<ContainerRef, String> refused = Map.of();
     private volatile List<String> damaged = List.of();
     /** For each lagging bucket, the last time at which it was known to be fully replicated. */
-    private Map<ContainerRef, Instant> behind = new HashMap<>();
-    private Instant lastLook = Instant.EPOCH;
+    private Map<ContainerRef, Instant> laggingSince = new HashMap<>();
+    private Instant lastRoundAt = Instant.EPOCH;
     private List<String> strict = List.of();
-    private volatile @Nullable Told told;
-    private volatile int levelThere;
-    private Instant toldAt = Instant.EPOCH;
-    private volatile boolean troubled;
+    private volatile @Nullable Announcement lastAnnouncement;
+    private volatile int peerLevel;
+    private Instant announcedAt = Instant.EPOCH;
+    private volatile boolean announcementIncomplete;
 
-    public Replicator(SiteContext members, Link link, ChangeReceiver receiver, SettingsSync settings,
+    public Replicator(SiteContext siteContext, Link link, ChangeReceiver receiver, SettingsSync settings,
             ChangeSender.Timeouts timeouts,
             ExecutorService threads) {
-        this.members = members;
+        this.siteContext = siteContext;
         this.threads = threads;
-        this.sites = members.sites();
-        this.directory = members.directory();
+        this.sites = siteContext.sites();
+        this.directory = siteContext.directory();
         this.stream = directory.stream();
         this.link = link;
         this.settings = settings;
-        this.chosen = new ReplicatedBuckets(members, this::end, this::isRefused);
-        this.targets = new SharedTargetSync(members.targets(), link);
-        this.functions = new FunctionSync(members.functions(), link);
-        this.meter = new SyncMeter(members.namespace(), directory);
-        this.transfers = new ObjectUploader(directory, members.reader(), link, timeouts.large(), meter);
-        this.sender = new ChangeSender(directory, transfers, link, timeouts, members.clock(), this::isStrict, targets);
-        this.retrieval = new Backfill(members, receiver, link, timeouts.late());
-        this.silence = timeouts.silence();
+        this.replicatedBuckets = new ReplicatedBuckets(siteContext, this::stopReplicating, this::isRefused);
+        this.targets = new SharedTargetSync(siteContext.targets(), link);
+        this.functions = new FunctionSync(siteContext.functions(), link);
+        this.meter = new SyncMeter(siteContext.namespace(), directory);
+        this.uploader = new ObjectUploader(directory, siteContext.reader(), link, timeouts.large(), meter);
+        this.sender = new ChangeSender(directory, uploader, link, timeouts, siteContext.clock(), this::isStrict, targets);
+        this.backfill = new Backfill(siteContext, receiver, link, timeouts.late());
+        this.peerTimeout = timeouts.silence();
     }
 
-    public ReplicatedBuckets chosen() {
-        return chosen;
+    public ReplicatedBuckets replicatedBuckets() {
+        return replicatedBuckets;
     }
 
     public void sendKeys() throws IOException {
-        targets.tellKeys();
+        targets.sendKeys();
     }
 
     /** Records which targets the peer reads. */
-    public void readable(Map<String, String> there) throws IOException {
-        targets.readable(there);
+    public void setPeerTargets(Map<String, String> there) throws IOException {
+        targets.setPeerTargets(there);
     }
 
-    public void levelThere(int level) {
-        levelThere = level;
-        sender.levelThere(level);
-        settings.levelThere(level);
-        targets.levelThere(level);
+    public void setPeerLevel(int level) {
+        peerLevel = level;
+        sender.setPeerLevel(level);
+        settings.setPeerLevel(level);
+        targets.setPeerLevel(level);
     }
 
     /** Whether this site has IAM data that the standby's format level cannot store. */
     public boolean withholdsIdentities() {
-        return told != null && levelThere < FormatLevel.V24.number()
-                && members.identities().revisions().keySet().stream().anyMatch(members.namespace()::contains);
+        return lastAnnouncement != null && peerLevel < FormatLevel.V24.number()
+                && siteContext.identities().revisions().keySet().stream().anyMatch(siteContext.namespace()::contains);
     }
 
     /** Starts sending all pending changes, and returns the peer's recovery point, which excludes late objects. */
-    public Instant round(Site site) throws IOException, ObjectStoreException {
+    public Instant runRound(Site site) throws IOException, ObjectStoreException {
         if (!site.strict().equals(strict)) {
             strict = site.strict();
-            told = null;
+            lastAnnouncement = null;
         }
-        Instant now = members.clock().instant();
-        Told accounts = new Told(directory.registryPosition(), site.buckets(), site.epoch(), chosen.choices(),
-                targets.mark(), levelThere);
-        if (!accounts.equals(told) || isTroubled() && toldAt.plus(MENDING).isBefore(now)) {
-            troubled = !tellAccounts(site);
+        Instant now = siteContext.clock().instant();
+        Announcement accounts = new Announcement(directory.registryPosition(), site.buckets(), site.epoch(), replicatedBuckets.selectionVersion(),
+                targets.keysHash(), peerLevel);
+        if (!accounts.equals(lastAnnouncement) || needsReannouncement() && announcedAt.plus(REANNOUNCE_INTERVAL).isBefore(now)) {
+            announcementIncomplete = !announceAccounts(site);
             // Read the keys' hash again, because the keys depend on the buckets just announced.
-            told = new Told(accounts.position(), accounts.patterns(), accounts.epoch(), accounts.choices(),
-                    targets.mark(), accounts.level());
-            toldAt = now;
+            lastAnnouncement = new Announcement(accounts.position(), accounts.patterns(), accounts.epoch(), accounts.choices(),
+                    targets.keysHash(), accounts.level());
+            announcedAt = now;
         }
         settings.step(site);
         if (settings.owesExemptions() && sendsExemptions.compareAndSet(false, true)) {
             threads.execute(() -> sendExemptions(site));
         }
         functions.step();
-        if (!looked) {
-            chosen.containers().forEach(container -> retrieval.look(container.ref()));
-            looked = true;
+        if (!backfillChecked) {
+            replicatedBuckets.containers().forEach(container -> backfill.checkContainer(container.ref()));
+            backfillChecked = true;
         }
-        retrieval.due(now).forEach(this::send);
+        backfill.due(now).forEach(this::send);
         Map<ContainerRef, Instant> due = new HashMap<>();
         // A bucket that was just announced has no pending changes, and the other site has not yet said what it lacks.
         sending.stream().filter(container -> !sender.progress().containsKey(container))
-                .forEach(container -> due.put(container, behind.getOrDefault(container, lastLook)));
-        for (ContainerRef container : due()) {
+                .forEach(container -> due.put(container, laggingSince.getOrDefault(container, lastRoundAt)));
+        for (ContainerRef container : bucketsToSend()) {
             // During an initial sync the other site has the latest changes, but not all earlier objects.
             Instant there = Optional.ofNullable(sender.progress().get(container))
                     .filter(progress -> progress.there().whole()).map(progress -> progress.there().complete())
                     .orElse(Instant.EPOCH);
-            Instant since = behind.getOrDefault(container, lastLook);
+            Instant since = laggingSince.getOrDefault(container, lastRoundAt);
             due.put(container, there.isAfter(since) ? there : since);
             send(container);
         }
-        behind = due;
+        laggingSince = due;
         meter.estimate(this::seeding);
-        lastLook = now;
+        lastRoundAt = now;
         return due.values().stream().min(Comparator.naturalOrder()).orElse(now);
     }
 
     /** Forgets what the secondary has acknowledged, because it was reverted. For the thread that runs the rounds. */
     public void resendLost() throws ObjectStoreException {
-        for (ContainerEntry container : chosen.containers()) {
+        for (ContainerEntry container : replicatedBuckets.containers()) {
             if (!isDamaged(container) && stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
-                owed.put(container.ref(), stream.standing(container.ref()).position());
+                resendUpTo.put(container.ref(), stream.replicationState(container.ref()).position());
                 sender.forget(container.ref());
             }
         }
-        told = null;
-        behind = new HashMap<>();
-        lastLook = Instant.EPOCH;
+        lastAnnouncement = null;
+        laggingSince = new HashMap<>();
+        lastRoundAt = Instant.EPOCH;
     }
 
     private Set<ContainerRef> seeding() {
-        Set<ContainerRef> seeding = new HashSet<>(behind.keySet());
+        Set<ContainerRef> seeding = new HashSet<>(laggingSince.keySet());
         sender.progress().forEach((container, progress) -> {
             if (progress.there().whole()) {
                 seeding.remove(container);
@@ -223,45 +223,45 @@ public final class Replicator implements AutoCloseable {
     private void sendExemptions(Site site) {
         try {
             var _ = verify(site);
-            settings.sentExemptions();
+            settings.markExemptionsSent();
         } catch (IOException | ObjectStoreException e) {
             LOG.warn("The secondary still lacks exemptions of older objects; retrying: {}", e.getMessage());
-            boolean _ = Waits.sleep(HOPELESS);
+            boolean _ = Waits.sleep(LATE_OBJECT_GRACE);
         } finally {
             sendsExemptions.set(false);
         }
     }
 
     /** Whether the last round found nothing to send, so that there is nothing to do until something changes. */
-    public boolean isQuiet() {
-        return behind.isEmpty() && !isTroubled() && !functions.isSending() && !settings.isSending();
+    public boolean isIdle() {
+        return laggingSince.isEmpty() && !needsReannouncement() && !functions.isSending() && !settings.isSending();
     }
 
-    private boolean isTroubled() {
-        return troubled || functions.problem().isPresent();
+    private boolean needsReannouncement() {
+        return announcementIncomplete || functions.problem().isPresent();
     }
 
     /** Whether functions are deployed here, and the standby's format level is too low to receive them. */
     public boolean withholdsFunctions() {
-        return told != null && levelThere < FormatLevel.V24.number()
-                && members.functions().names("").stream().anyMatch(name -> name.contains("/current/"));
+        return lastAnnouncement != null && peerLevel < FormatLevel.V24.number()
+                && siteContext.functions().names("").stream().anyMatch(name -> name.contains("/current/"));
     }
 
     /** Why the standby lacks functions of this site. */
     public Optional<String> functionProblem() {
-        return told != null && levelThere < FormatLevel.V24.number()
-                && members.functions().names("").stream().anyMatch(members.namespace()::contains)
+        return lastAnnouncement != null && peerLevel < FormatLevel.V24.number()
+                && siteContext.functions().names("").stream().anyMatch(siteContext.namespace()::contains)
                         ? Optional.of("upgrade the standby and run there: spillway cluster upgrade finish")
                         : functions.problem();
     }
 
     /** Returns the buckets with pending changes or an unfinished initial sync. */
-    private Set<ContainerRef> due() throws ObjectStoreException {
-        Set<ContainerRef> due = changed();
-        unheard.removeIf(container -> sender.progress().containsKey(container) || isDeleted(container));
-        due.addAll(unheard);
+    private Set<ContainerRef> bucketsToSend() throws ObjectStoreException {
+        Set<ContainerRef> due = changedBuckets();
+        unknownAtPeer.removeIf(container -> sender.progress().containsKey(container) || isDeleted(container));
+        due.addAll(unknownAtPeer);
         sender.progress().forEach((container, progress) -> {
-            if (!progress.isWhole() && !isDeleted(container)) {
+            if (!progress.isFullySynced() && !isDeleted(container)) {
                 due.add(container);
             }
         });
@@ -278,29 +278,29 @@ public final class Replicator implements AutoCloseable {
      *
      * @param announced buckets that were announced as existing; the response says nothing about one deleted since
      */
-    private void leaveDeleted(Set<ContainerRef> announced, Set<String> stillThere) throws ObjectStoreException {
-        for (ContainerRef container : changed()) {
+    private void unfollowDeleted(Set<ContainerRef> announced, Set<String> pendingDeletions) throws ObjectStoreException {
+        for (ContainerRef container : changedBuckets()) {
             if (!announced.contains(container) && isDeleted(container) && directory.findContainer(container)
-                    .filter(entry -> stillThere.contains(entry.name().value())).isEmpty()) {
-                stream.leave(container, ChangeSender.FOLLOWER);
-                stream.leave(container, Section.SINCE_CHOSEN);
+                    .filter(entry -> pendingDeletions.contains(entry.name().value())).isEmpty()) {
+                stream.unfollow(container, ChangeSender.FOLLOWER);
+                stream.unfollow(container, Section.SINCE_FAILOVER_FOLLOWER);
                 sender.forget(container);
             }
         }
     }
 
     /** Returns all buckets with unreplicated changes, since the recovery point depends on every one. */
-    private Set<ContainerRef> changed() throws ObjectStoreException {
+    private Set<ContainerRef> changedBuckets() throws ObjectStoreException {
         Set<ContainerRef> changed = new HashSet<>();
-        List<ContainerRef> page = directory.changeLog().pending(ChangeSender.FOLLOWER, Optional.empty(), PAGE);
+        List<ContainerRef> page = directory.changeLog().containersWithChanges(ChangeSender.FOLLOWER, Optional.empty(), PAGE_SIZE);
         while (!page.isEmpty()) {
             changed.addAll(page);
-            page = directory.changeLog().pending(ChangeSender.FOLLOWER, Optional.of(page.getLast()), PAGE);
+            page = directory.changeLog().containersWithChanges(ChangeSender.FOLLOWER, Optional.of(page.getLast()), PAGE_SIZE);
         }
-        changed.removeIf(members::isForeign);
-        owed.entrySet().removeIf(debt -> Optional.ofNullable(sender.progress().get(debt.getKey()))
+        changed.removeIf(siteContext::isForeign);
+        resendUpTo.entrySet().removeIf(debt -> Optional.ofNullable(sender.progress().get(debt.getKey()))
                 .filter(progress -> progress.there().position() >= debt.getValue()).isPresent());
-        changed.addAll(owed.keySet());
+        changed.addAll(resendUpTo.keySet());
         return changed;
     }
 
@@ -310,19 +310,19 @@ public final class Replicator implements AutoCloseable {
         }
         threads.execute(() -> {
             try {
-                bucketPlaces.acquire();
+                bucketPermits.acquire();
                 try {
                     if (sender.send(container)) {
-                        retrieval.fetch(container, members.clock().instant());
+                        backfill.fetch(container, siteContext.clock().instant());
                         sender.comparePointers(container);
                     }
                     problems.remove(container);
                 } finally {
-                    bucketPlaces.release();
+                    bucketPermits.release();
                 }
             } catch (IOException | ObjectStoreException e) {
                 problems.put(container, String.valueOf(e.getMessage()));
-                unheard.add(container);
+                unknownAtPeer.add(container);
                 boolean _ = Waits.sleep(Intervals.RETRY);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
@@ -333,19 +333,19 @@ public final class Replicator implements AutoCloseable {
     }
 
     /** Clients wait during a switchover, so it starts only when just the latest changes remain to be sent. */
-    public boolean isReady(Instant complete) throws ObjectStoreException {
+    public boolean isReadyForSwitchover(Instant complete) throws ObjectStoreException {
         return !functions.isSending() && !settings.isSending() && !settings.owesExemptions()
-                && complete.plus(silence).isAfter(members.clock().instant())
-                && unsettled().stream()
+                && complete.plus(peerTimeout).isAfter(siteContext.clock().instant())
+                && unsyncedBuckets().stream()
                         .allMatch(container -> Optional.ofNullable(sender.progress().get(container))
                                 .filter(progress -> progress.there().whole()).isPresent());
     }
 
     /** Returns the buckets with data that can still be sent. Objects that have been late for long do not count. */
-    private Set<ContainerRef> unsettled() throws ObjectStoreException {
-        Instant lately = members.clock().instant().minus(HOPELESS);
-        Set<ContainerRef> left = changed();
-        for (ContainerEntry container : chosen.containers()) {
+    private Set<ContainerRef> unsyncedBuckets() throws ObjectStoreException {
+        Instant lately = siteContext.clock().instant().minus(LATE_OBJECT_GRACE);
+        Set<ContainerRef> left = changedBuckets();
+        for (ContainerEntry container : replicatedBuckets.containers()) {
             ChangeSender.Progress progress = sender.progress().get(container.ref());
             if (stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)
                     && (progress == null || !progress.there().whole()
@@ -357,25 +357,25 @@ public final class Replicator implements AutoCloseable {
     }
 
     /** Stops writes to the replicated buckets, and sends their remaining changes. */
-    public void sendRest(Site site, Instant end) throws IOException, ObjectStoreException {
-        boolean _ = tellAccounts(site);
-        for (ContainerEntry container : chosen.containers()) {
+    public void drainForSwitchover(Site site, Instant end) throws IOException, ObjectStoreException {
+        boolean _ = announceAccounts(site);
+        for (ContainerEntry container : replicatedBuckets.containers()) {
             if (stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
                 stream.stopWriting(container.ref());
             }
         }
-        Set<ContainerRef> left = unsettled();
+        Set<ContainerRef> left = unsyncedBuckets();
         while (!left.isEmpty() || functions.isSending() || settings.isSending()) {
-            if (members.clock().instant().isAfter(end)) {
+            if (siteContext.clock().instant().isAfter(end)) {
                 throw new IOException("the other site did not get everything in time");
             }
             left.forEach(this::send);
             settings.step(site);
             functions.step();
-            if (!Waits.sleep(Intervals.PAUSE)) {
+            if (!Waits.sleep(Intervals.POLL)) {
                 throw new IOException("the appliance is shutting down");
             }
-            left = unsettled();
+            left = unsyncedBuckets();
         }
     }
 
@@ -386,7 +386,7 @@ public final class Replicator implements AutoCloseable {
      * @param keys the hash of the target keys
      * @param level the peer's format level; it stores IAM entities only from level 24
      */
-    private record Told(long position, List<String> patterns, long epoch, int choices, int keys, int level) {}
+    private record Announcement(long position, List<String> patterns, long epoch, int choices, int keys, int level) {}
 
     /** Returns whether the peer could not create a bucket, for example because its name is taken there. */
     public boolean isRefused(ContainerRef container) {
@@ -399,34 +399,34 @@ public final class Replicator implements AutoCloseable {
     }
 
     /** Returns whether a bucket is selected for replication and the peer has not refused it. */
-    public boolean isComing(Site site, ContainerEntry container) throws ObjectStoreException {
-        return site.role() == Role.WRITES && chosen.isSent(site, container) && !isRefused(container.ref());
+    public boolean willReplicate(Site site, ContainerEntry container) throws ObjectStoreException {
+        return site.role() == Role.WRITES && replicatedBuckets.isReplicated(site, container) && !isRefused(container.ref());
     }
 
     /** Returns the selected buckets that were refused or damaged at the last announcement. */
-    public MissingBuckets missing() {
+    public MissingBuckets missingBuckets() {
         return new MissingBuckets(refusedNames(), damaged);
     }
 
     /** Announces the selected buckets between two rounds, and compares the settings. */
     public void announce(Site site) throws IOException, ObjectStoreException {
-        if (!tellAccounts(site) || !sites.find().map(Site::buckets).equals(Optional.of(site.buckets()))) {
+        if (!announceAccounts(site) || !sites.find().map(Site::buckets).equals(Optional.of(site.buckets()))) {
             // A round repeats it: the refusal may pass, or the selection was outdated.
-            troubled = true;
+            announcementIncomplete = true;
         }
     }
 
     /** Announces accounts and buckets, and returns whether none was refused or damaged. */
-    private boolean tellAccounts(Site site) throws IOException, ObjectStoreException {
-        telling.lock();
+    private boolean announceAccounts(Site site) throws IOException, ObjectStoreException {
+        announceLock.lock();
         try {
-            return tell(site);
+            return announceLocked(site);
         } finally {
-            telling.unlock();
+            announceLock.unlock();
         }
     }
 
-    private boolean tell(Site site) throws IOException, ObjectStoreException {
+    private boolean announceLocked(Site site) throws IOException, ObjectStoreException {
         // Read the position first, so that the announced state is at least as new.
         Message.Age as = new Message.Age(site.epoch(), directory.registryPosition());
         List<ContainerEntry> sent = new ArrayList<>();
@@ -434,7 +434,7 @@ public final class Replicator implements AutoCloseable {
         List<ContainerEntry> unreadable = new ArrayList<>();
         Set<AccountName> there = new HashSet<>();
         Map<String, Map<Limit, Long>> limits = new TreeMap<>();
-        for (AccountName account : members.accounts()) {
+        for (AccountName account : siteContext.accounts()) {
             limits.put(account.value(), directory.ownLimits(account));
             for (ContainerEntry container : directory.containersOf(account)) {
                 // A bucket received from the peer is replicated back until an operator changes the selection.
@@ -443,27 +443,27 @@ public final class Replicator implements AutoCloseable {
                     others.add(container.ref());
                     there.add(account);
                     unreadable.add(container);
-                } else if (chosen.isSent(site, container)) {
+                } else if (replicatedBuckets.isReplicated(site, container)) {
                     sent.add(container);
                     there.add(account);
                 } else {
                     others.add(container.ref());
-                    if (chosen.keepsCopy(container) || chosen.isCopied(container.ref())) {
+                    if (replicatedBuckets.isReplicaRetained(container) || replicatedBuckets.isRetainedAtPeer(container.ref())) {
                         there.add(account);
                     }
                 }
             }
         }
         Predicate<AccountName> shared = account -> there.contains(account)
-                || (members.namespace().contains(account) && directory.containersOf(account).isEmpty());
+                || (siteContext.namespace().contains(account) && directory.containersOf(account).isEmpty());
         // Below format level 25, accounts travel with the buckets, and only those that the secondary needs.
         boolean bucketsOnly = settings.isActive();
         // Keys, holds and functions are there before the buckets that they guard.
         settings.compare(site);
-        Answered answer = link.say(new Message.Accounts(as, bucketsOnly ? List.of() : members.keys().share(shared),
+        Answered answer = link.send(new Message.Accounts(as, bucketsOnly ? List.of() : siteContext.keys().exportKeys(shared),
                 bucketsOnly ? Map.of() : limits, sent, others,
                 site.buckets(), site.strict(), targets.keysOf(there),
-                bucketsOnly ? Optional.empty() : members.identities().share(shared),
+                bucketsOnly ? Optional.empty() : siteContext.identities().exportDocuments(shared),
                 Optional.of(true).filter(_ -> bucketsOnly)));
         if (!(answer instanceof Message.Adopted(Map<String, String> troubles, List<String> kept, List<ContainerRef> copied))) {
             throw new IOException(answer instanceof Message.Failed(String reason)
@@ -476,7 +476,7 @@ public final class Replicator implements AutoCloseable {
         }
         if (bucketsOnly) {
             functions.end();
-        } else if (levelThere >= FormatLevel.V24.number() && directory.levels().current().isAtLeast(FormatLevel.V24)) {
+        } else if (peerLevel >= FormatLevel.V24.number() && directory.levels().current().isAtLeast(FormatLevel.V24)) {
             functions.begin(as, shared);
         }
         for (ContainerEntry container : sent) {
@@ -486,18 +486,18 @@ public final class Replicator implements AutoCloseable {
                 continue;
             }
             if (troubles.containsKey(container.name().value())) {
-                chosen.markRefused(container);
+                replicatedBuckets.markRefused(container);
             } else {
-                chosen.follow(container);
+                replicatedBuckets.follow(container);
             }
         }
-        chosen.hearOfCopies(copied, kept);
+        replicatedBuckets.setRetainedAtPeer(copied, kept);
         Set<ContainerRef> announced = new HashSet<>(others);
         sent.forEach(container -> announced.add(container.ref()));
-        leaveDeleted(announced, troubles.keySet());
+        unfollowDeleted(announced, troubles.keySet());
         Map<String, String> ofGone = new TreeMap<>(troubles);
         sent.forEach(container -> ofGone.remove(container.name().value()));
-        stillThere = ofGone;
+        pendingDeletions = ofGone;
         Set<ContainerRef> known = new HashSet<>();
         Map<ContainerRef, String> notMade = new HashMap<>();
         for (ContainerEntry container : sent) {
@@ -506,11 +506,11 @@ public final class Replicator implements AutoCloseable {
                     .ifPresent(trouble -> notMade.put(container.ref(), trouble));
         }
         refused = notMade;
-        damaged = unreadable.stream().filter(container -> members.isChosen(site, site.buckets(), container))
+        damaged = unreadable.stream().filter(container -> siteContext.isSelected(site, site.buckets(), container))
                 .map(container -> container.name().value()).toList();
-        sender.keepOnly(known);
+        sender.retainOnly(known);
         problems.keySet().retainAll(known);
-        owed.keySet().retainAll(known);
+        resendUpTo.keySet().retainAll(known);
         for (ContainerEntry container : sent) {
             if (!notMade.containsKey(container.ref()) && !sender.progress().containsKey(container.ref())) {
                 send(container.ref());
@@ -528,39 +528,39 @@ public final class Replicator implements AutoCloseable {
         }
     }
 
-    /** Implements {@link ReplicatedBuckets.Ends}. */
-    private void end(ContainerRef container, boolean forGood) throws IOException, ObjectStoreException {
+    /** Implements {@link ReplicatedBuckets.ReplicationStopper}. */
+    private void stopReplicating(ContainerRef container, boolean forGood) throws IOException, ObjectStoreException {
         if (sender.progress().containsKey(container)) {
-            chosen.hearOfCopy(container);
+            replicatedBuckets.addRetainedAtPeer(container);
         }
-        leave(container, ChangeSender.FOLLOWER);
-        leave(container, Section.SINCE_CHOSEN);
+        unfollow(container, ChangeSender.FOLLOWER);
+        unfollow(container, Section.SINCE_FAILOVER_FOLLOWER);
         sender.forget(container);
-        awaitTurn(container);
+        lockBucket(container);
         try {
             // A send in flight may have seen the follower as dropped, and subscribed it again.
-            leave(container, ChangeSender.FOLLOWER);
+            unfollow(container, ChangeSender.FOLLOWER);
             sender.forget(container);
             problems.remove(container);
-            unheard.remove(container);
+            unknownAtPeer.remove(container);
             if (forGood) {
-                stream.keepCopy(container, ChangeSender.FOLLOWER);
+                stream.retainReplica(container, ChangeSender.FOLLOWER);
             }
         } finally {
             sending.remove(container);
         }
     }
 
-    private void leave(ContainerRef container, String follower) throws ObjectStoreException {
+    private void unfollow(ContainerRef container, String follower) throws ObjectStoreException {
         if (stream.isFollowed(container, follower)) {
-            stream.leave(container, follower);
+            stream.unfollow(container, follower);
         }
     }
 
     /** Waits until the bucket is not being sent, and blocks further sends until it is removed from {@link #sending}. */
-    private void awaitTurn(ContainerRef container) throws IOException {
+    private void lockBucket(ContainerRef container) throws IOException {
         while (!sending.add(container)) {
-            if (!Waits.sleep(Intervals.PAUSE)) {
+            if (!Waits.sleep(Intervals.POLL)) {
                 throw new IOException("the appliance is shutting down");
             }
         }
@@ -571,9 +571,9 @@ public final class Replicator implements AutoCloseable {
         List<VerificationReport.OfBucket> buckets = new ArrayList<>();
         try {
             announce(site);
-            for (ContainerEntry container : chosen.containers()) {
+            for (ContainerEntry container : replicatedBuckets.containers()) {
                 if (stream.isFollowed(container.ref(), ChangeSender.FOLLOWER)) {
-                    awaitTurn(container.ref());
+                    lockBucket(container.ref());
                     try {
                         buckets.add(
                                 sender.compare(container.ref(), container.name().value(), settings.owesExemptions()));
@@ -585,49 +585,49 @@ public final class Replicator implements AutoCloseable {
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
-        return new VerificationReport(members.clock().instant(), site.name(), buckets,
-                Stream.concat(stillThere.keySet().stream(), refusedNames().stream()).toList());
+        return new VerificationReport(siteContext.clock().instant(), site.name(), buckets,
+                Stream.concat(pendingDeletions.keySet().stream(), refusedNames().stream()).toList());
     }
 
     private boolean isStrict(ContainerRef container) {
         return sites.find()
                 .flatMap(site -> directory.findContainer(container).filter(entry -> site.isStrict(entry.name())
-                        || members.choice().isStrict(site.name(), entry.account(), entry.name())))
+                        || siteContext.selector().isStrict(site.name(), entry.account(), entry.name())))
                 .isPresent();
     }
 
     /** Discards the cached peer state of a bucket after a role change. */
-    public void forget(ContainerRef container) {
-        owed.remove(container);
+    public void resetBucket(ContainerRef container) {
+        resendUpTo.remove(container);
         sender.forget(container);
-        retrieval.look(container);
+        backfill.checkContainer(container);
     }
 
-    public Message.Bytes lend(Message.LendBytes wanted) throws IOException, ObjectStoreException {
-        return transfers.lend(wanted);
+    public Message.Bytes readForBackfill(Message.LendBytes wanted) throws IOException, ObjectStoreException {
+        return uploader.readForBackfill(wanted);
     }
 
-    public long late() {
+    public long lateObjectCount() {
         return sender.progress().values().stream().mapToLong(progress -> progress.there().late()).sum();
     }
 
     /** Returns a lower bound on the objects that have been late since before the given time. */
-    public long lateSince(Instant time) {
+    public long countLateSince(Instant time) {
         return sender.progress().values().stream().flatMap(progress -> progress.late().stream())
                 .filter(slot -> slot.since().isBefore(time)).count();
     }
 
     /** Buckets that are deleted here and not at the other site yet, and why. */
-    public Map<String, String> stillThere() {
-        return stillThere;
+    public Map<String, String> pendingDeletions() {
+        return pendingDeletions;
     }
 
     /** Returns whether the peer has set aside all its divergent writes in the container. */
-    public boolean hasGoneBack(ContainerRef container) {
+    public boolean hasPeerRolledBack(ContainerRef container) {
         ChangeSender.Progress known = sender.progress().get(container);
         try {
-            return known != null && known.there().position() <= Section.common(known.there().epochs(),
-                    stream.standing(container).epochs());
+            return known != null && known.there().position() <= Section.lastCommonPosition(known.there().epochs(),
+                    stream.replicationState(container).epochs());
         } catch (ObjectStoreException _) {
             // The caller checks again later.
             return false;
@@ -645,9 +645,9 @@ public final class Replicator implements AutoCloseable {
      */
     public Optional<BucketProgress> progress(ContainerRef container) throws ObjectStoreException {
         if (!stream.isWriting(container)) {
-            var there = stream.standing(container);
+            var there = stream.replicationState(container);
             return Optional.of(new BucketProgress(there.whole(), 0, there.late(),
-                    objects(stream.late(container, Optional.empty(), PAGE))));
+                    toLateObjects(stream.lateSlots(container, Optional.empty(), PAGE_SIZE))));
         }
         if (!stream.isFollowed(container, ChangeSender.FOLLOWER)) {
             return Optional.empty();
@@ -656,28 +656,28 @@ public final class Replicator implements AutoCloseable {
         long since = directory.changeLog().read(ChangeSender.FOLLOWER, container,
                 1) instanceof Feed.Changes<Change>(var next)
                 && !next.isEmpty()
-                        ? Math.max(0, members.clock().millis() - next.getFirst().time().toEpochMilli())
+                        ? Math.max(0, siteContext.clock().millis() - next.getFirst().time().toEpochMilli())
                         : 0;
         return Optional.of(new BucketProgress(known.map(progress -> progress.there().whole()).orElse(false), since,
                 known.map(progress -> progress.there().late()).orElse(0L),
-                known.map(progress -> objects(progress.late())).orElse(List.of())));
+                known.map(progress -> toLateObjects(progress.late())).orElse(List.of())));
     }
 
-    private static List<LateObject> objects(List<LateSlot> late) {
+    private static List<LateObject> toLateObjects(List<LateSlot> late) {
         return late.stream().map(slot -> new LateObject(slot.key().value(), slot.slot().toString(), slot.reason(),
                 slot.since())).toList();
     }
 
     /** Unpairs the buckets: replicas become writable, and no change log is retained for the peer. */
-    public void part() {
-        for (ContainerEntry container : chosen.containers()) {
+    public void unpair() {
+        for (ContainerEntry container : replicatedBuckets.containers()) {
             try {
                 if (!stream.isWriting(container.ref())) {
                     stream.startWriting(container.ref(), 0, Optional.empty());
                 }
-                stream.leave(container.ref(), ChangeSender.FOLLOWER);
-                stream.endCopy(container.ref(), ChangeSender.FOLLOWER);
-                stream.leave(container.ref(), Section.SINCE_CHOSEN);
+                stream.unfollow(container.ref(), ChangeSender.FOLLOWER);
+                stream.endReplicaRetention(container.ref(), ChangeSender.FOLLOWER);
+                stream.unfollow(container.ref(), Section.SINCE_FAILOVER_FOLLOWER);
             } catch (ObjectStoreException e) {
                 LOG.warn("bucket {} could not be detached from the other site", container.name(), e);
             }
@@ -686,6 +686,6 @@ public final class Replicator implements AutoCloseable {
 
     @Override
     public void close() {
-        transfers.close();
+        uploader.close();
     }
 }

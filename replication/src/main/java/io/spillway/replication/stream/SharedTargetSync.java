@@ -18,24 +18,24 @@ import org.jspecify.annotations.Nullable;
  * whose buckets it has.
  */
 final class SharedTargetSync implements ChangeSender.SharedTargets {
-    private final LocalTargets own;
+    private final LocalTargets localTargets;
     private final Link link;
     /** Fingerprints of the targets that the other site reads, by name; null until it has said so. */
-    private volatile @Nullable Map<String, String> readable;
+    private volatile @Nullable Map<String, String> peerTargets;
     private volatile Set<AccountName> accounts = Set.of();
     private volatile Optional<String> keys = Optional.empty();
     private volatile boolean takesSseKeys;
     /** A secondary that receives this site's targets tiers to them after a promotion, under the same recovery key. */
     private volatile boolean takesTargets;
 
-    SharedTargetSync(LocalTargets own, Link link) {
-        this.own = own;
+    SharedTargetSync(LocalTargets localTargets, Link link) {
+        this.localTargets = localTargets;
         this.link = link;
     }
 
     /** Records which targets the peer reads. */
-    void readable(Map<String, String> there) throws IOException {
-        readable = there;
+    void setPeerTargets(Map<String, String> there) throws IOException {
+        peerTargets = there;
         keys = currentKeys();
     }
 
@@ -47,41 +47,41 @@ final class SharedTargetSync implements ChangeSender.SharedTargets {
     }
 
     private Optional<String> currentKeys() throws IOException {
-        String ofTargets = takesTargets && own.hasAny() || both().filter(both -> !both.isEmpty()).isPresent()
-                ? own.keys(accounts)
+        String ofTargets = takesTargets && localTargets.hasAny() || commonFingerprints().filter(both -> !both.isEmpty()).isPresent()
+                ? localTargets.keys(accounts)
                 : "";
-        String all = ofTargets + "\n" + (takesSseKeys ? own.sseKeys(accounts) : "");
+        String all = ofTargets + "\n" + (takesSseKeys ? localTargets.sseKeys(accounts) : "");
         return Optional.of(all.strip()).filter(text -> !text.isEmpty());
     }
 
-    void levelThere(int level) {
+    void setPeerLevel(int level) {
         takesSseKeys = level >= FormatLevel.V24.number();
         takesTargets = level >= FormatLevel.V25.number();
     }
 
     /** Returns a hash of the current keys, to detect changes cheaply. */
-    int mark() {
+    int keysHash() {
         return keys.map(String::hashCode).orElse(0);
     }
 
     @Override
-    public void tellKeys() throws IOException {
+    public void sendKeys() throws IOException {
         Optional<String> current = currentKeys();
         if (current.isPresent()
-                && link.say(new Message.TargetKeys(current.get())) instanceof Message.Failed(String reason)) {
+                && link.send(new Message.TargetKeys(current.get())) instanceof Message.Failed(String reason)) {
             throw new IOException(reason);
         }
     }
 
     @Override
-    public Set<String> here() {
-        return Set.copyOf(own.fingerprints().values());
+    public Set<String> localFingerprints() {
+        return Set.copyOf(localTargets.fingerprints().values());
     }
 
     @Override
-    public Optional<Map<String, String>> both() {
-        return Optional.ofNullable(readable).map(there -> {
-            Map<String, String> both = new HashMap<>(own.fingerprints());
+    public Optional<Map<String, String>> commonFingerprints() {
+        return Optional.ofNullable(peerTargets).map(there -> {
+            Map<String, String> both = new HashMap<>(localTargets.fingerprints());
             both.entrySet().retainAll(there.entrySet());
             return both;
         });

@@ -26,7 +26,7 @@ final class SyncMeter {
     private final SiteDirectory directory;
     private final AtomicLong pending = new AtomicLong();
     /** The bytes that were queued and have not failed, of each bucket in its first sync. */
-    private final Map<ContainerRef, Long> seen = new ConcurrentHashMap<>();
+    private final Map<ContainerRef, Long> queuedBytes = new ConcurrentHashMap<>();
     private final Map<ContainerRef, Long> sizes = new HashMap<>();
     private long estimated = System.nanoTime();
 
@@ -35,12 +35,12 @@ final class SyncMeter {
         this.directory = directory;
     }
 
-    void queued(ContainerRef bucket, long bytes, CompletableFuture<Boolean> arrived) {
+    void recordQueued(ContainerRef bucket, long bytes, CompletableFuture<Boolean> arrived) {
         pending.addAndGet(bytes);
-        seen.merge(bucket, bytes, Long::sum);
+        queuedBytes.merge(bucket, bytes, Long::sum);
         var _ = arrived.thenAccept(isThere -> {
             pending.addAndGet(-bytes);
-            seen.computeIfPresent(bucket, (_, sum) -> isThere ? sum : sum - bytes);
+            queuedBytes.computeIfPresent(bucket, (_, sum) -> isThere ? sum : sum - bytes);
         });
     }
 
@@ -59,18 +59,18 @@ final class SyncMeter {
         }
         estimated = System.nanoTime();
         Set<ContainerRef> buckets = seeding.get();
-        seen.keySet().retainAll(buckets);
+        queuedBytes.keySet().retainAll(buckets);
         sizes.keySet().retainAll(buckets);
         long unseen = 0;
         for (ContainerRef bucket : buckets) {
             try {
-                unseen += Math.max(0, size(bucket) - seen.getOrDefault(bucket, 0L));
+                unseen += Math.max(0, size(bucket) - queuedBytes.getOrDefault(bucket, 0L));
             } catch (ObjectStoreException _) {
                 // The bucket's sender reports the failure.
             }
         }
         TransferMeter meter = TransferMeters.NODE.of(id);
-        meter.expect(unseen + pending.get() - meter.read().underWay());
+        meter.setRemainingBytes(unseen + pending.get() - meter.read().underWay());
     }
 
     private long size(ContainerRef bucket) throws ObjectStoreException {

@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
 /** Fetches object data from the {@link BulkPolls} of a primary that cannot dial this site. Pollers run only while data flows. */
 public final class BulkPollers {
     private static final Logger LOG = LoggerFactory.getLogger(BulkPollers.class);
-    private static final Duration ANSWER = LongPollLink.HOLD.plusSeconds(10);
+    private static final Duration POLL_TIMEOUT = LongPollLink.MAX_POLL_HOLD.plusSeconds(10);
     /** A poller tries again after one failure, because its next poll tells the primary what was lost. */
-    private static final int FAILURES = 2;
+    private static final int MAX_CONSECUTIVE_FAILURES = 2;
 
     private final PeerSiteClient primary;
     private final String path;
@@ -50,7 +50,7 @@ public final class BulkPollers {
 
     private void run(int poller) {
         Optional<Numbered<Answered>> reply = Optional.empty();
-        for (int failures = 0; failures < FAILURES && !Thread.currentThread().isInterrupted();) {
+        for (int failures = 0; failures < MAX_CONSECUTIVE_FAILURES && !Thread.currentThread().isInterrupted();) {
             try {
                 reply = poll(poller, reply);
                 if (reply.isEmpty()) {
@@ -69,9 +69,9 @@ public final class BulkPollers {
     private Optional<Numbered<Answered>> poll(int poller, Optional<Numbered<Answered>> last) throws IOException {
         ByteBuffer[] call = Stream.concat(Stream.of(ByteBuffer.wrap(new byte[]{(byte) poller})),
                 Stream.of(MessageFormat.encode(last))).toArray(ByteBuffer[]::new);
-        Optional<Numbered<Said>> request = MessageFormat.decodeNumbered(primary.call(path, ANSWER, call), Said.class);
+        Optional<Numbered<Said>> request = MessageFormat.decodeNumbered(primary.call(path, POLL_TIMEOUT, call), Said.class);
         return request.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Numbered<>(request.get().number(), receiver.say(request.get().message())));
+                : Optional.of(new Numbered<>(request.get().number(), receiver.send(request.get().message())));
     }
 }

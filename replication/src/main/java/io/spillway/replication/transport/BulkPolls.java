@@ -31,7 +31,7 @@ import io.spillway.replication.protocol.MessageFormat.Numbered;
  */
 public final class BulkPolls implements Link, AutoCloseable {
     /** Pollers stop when idle or failing, so the peer is asked to start them at this interval while requests wait. */
-    private static final Duration REMIND = Duration.ofSeconds(1);
+    private static final Duration POLLER_REQUEST_INTERVAL = Duration.ofSeconds(1);
 
     private final Link control;
     private final Executor threads;
@@ -44,7 +44,7 @@ public final class BulkPolls implements Link, AutoCloseable {
     private final Map<Byte, Request> delivered = new HashMap<>();
     private boolean closed;
 
-    private record Request(long number, Said message, CompletableFuture<Answered> answer) {}
+    private record Request(long number, Said message, CompletableFuture<Answered> handlePoll) {}
 
     /** @param first the first request number; random, so that no response from before a restart matches */
     public BulkPolls(Link control, Executor threads, long first) {
@@ -54,20 +54,20 @@ public final class BulkPolls implements Link, AutoCloseable {
     }
 
     @Override
-    public Answered say(Said message) throws IOException {
+    public Answered send(Said message) throws IOException {
         if (!(message instanceof Message.Pieces)) {
-            return control.say(message);
+            return control.send(message);
         }
         Request request = new Request(numbers.incrementAndGet(), message, new CompletableFuture<>());
         try {
             synchronized (this) {
                 queued.add(request);
-                match();
+                assignRequests();
             }
-            for (long left = LongPollLink.TIMEOUT.dividedBy(REMIND);; left--) {
-                remind();
+            for (long left = LongPollLink.TIMEOUT.dividedBy(POLLER_REQUEST_INTERVAL);; left--) {
+                requestPollers();
                 try {
-                    return request.answer.get(REMIND.toMillis(), TimeUnit.MILLISECONDS);
+                    return request.handlePoll.get(POLLER_REQUEST_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
                 } catch (TimeoutException e) {
                     if (left == 1) {
                         throw new IOException(
@@ -89,12 +89,12 @@ public final class BulkPolls implements Link, AutoCloseable {
         }
     }
 
-    private void remind() {
+    private void requestPollers() {
         if (reminding.compareAndSet(false, true)) {
             threads.execute(() -> {
                 try {
-                    var _ = control.say(new Message.StartFetching());
-                    Thread.sleep(REMIND);
+                    var _ = control.send(new Message.StartFetching());
+                    Thread.sleep(POLLER_REQUEST_INTERVAL);
                 } catch (IOException | InterruptedException _) {
                     // A request that still waits asks for pollers again, or reports its timeout.
                 } finally {
@@ -104,7 +104,7 @@ public final class BulkPolls implements Link, AutoCloseable {
         }
     }
 
-    private void match() {
+    private void assignRequests() {
         while (!queued.isEmpty() && !idle.isEmpty()) {
             var poll = idle.pollLastEntry();
             if (poll.getValue().complete(Optional.of(queued.getFirst()))) {
@@ -114,7 +114,7 @@ public final class BulkPolls implements Link, AutoCloseable {
     }
 
     /** Accepts a poller's response to its last request, and holds the poll briefly for the next request. */
-    public ByteBuffer[] answer(ByteBuffer call) throws IOException {
+    public ByteBuffer[] handlePoll(ByteBuffer call) throws IOException {
         byte poller = call.get();
         CompletableFuture<Optional<Request>> next = register(poller,
                 MessageFormat.decodeNumbered(call, Answered.class));
@@ -131,14 +131,14 @@ public final class BulkPolls implements Link, AutoCloseable {
         Request last = delivered.remove(poller);
         if (last != null) {
             reply.filter(answer -> answer.number() == last.number).ifPresentOrElse(
-                    answer -> last.answer.complete(answer.message()),
-                    () -> last.answer.completeExceptionally(new IOException("the request was lost")));
+                    answer -> last.handlePoll.complete(answer.message()),
+                    () -> last.handlePoll.completeExceptionally(new IOException("the request was lost")));
         }
         Optional.ofNullable(idle.remove(poller)).ifPresent(stale -> stale.complete(Optional.empty()));
         CompletableFuture<Optional<Request>> next = new CompletableFuture<>();
         idle.put(poller, next);
-        match();
-        return next.completeOnTimeout(Optional.empty(), closed ? 0 : LongPollLink.HOLD.toMillis(),
+        assignRequests();
+        return next.completeOnTimeout(Optional.empty(), closed ? 0 : LongPollLink.MAX_POLL_HOLD.toMillis(),
                 TimeUnit.MILLISECONDS);
     }
 

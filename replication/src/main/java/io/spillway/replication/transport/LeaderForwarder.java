@@ -22,12 +22,12 @@ public final class LeaderForwarder implements AutoCloseable {
     private static final byte[] YES = {1};
     private static final byte[] NO = {0};
 
-    private final SiteContext members;
+    private final SiteContext siteContext;
     /** Calls run on their own threads, because a long poll would otherwise delay shutdown. */
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
-    public LeaderForwarder(SiteContext members) {
-        this.members = members;
+    public LeaderForwarder(SiteContext siteContext) {
+        this.siteContext = siteContext;
     }
 
     /**
@@ -52,22 +52,22 @@ public final class LeaderForwarder implements AutoCloseable {
             return new Call(in.readUTF(), in.readUTF(), in.readAllBytes());
         }
 
-        public boolean isQuestion() {
+        public boolean isAdmissionCheck() {
             return sealed.length == 0;
         }
 
-        public static byte[] answer(boolean letsIn) {
-            return letsIn ? YES : NO;
+        public static byte[] answer(boolean admitted) {
+            return admitted ? YES : NO;
         }
     }
 
     /** Implements {@link SitePair#admit} on a follower. */
     public Optional<PeerCall> admit(String path, String ticket) {
-        boolean letsIn = PeerCall.operation(path).equals(PeerCall.PAIR)
+        boolean admitted = PeerCall.operation(path).equals(PeerCall.PAIR)
                 ? isInvited(path, ticket)
-                : members.sites().find()
-                        .flatMap(site -> new PairKey(site.secret(), members.random()).head(path, ticket)).isPresent();
-        return letsIn ? Optional.of(new PeerCall() {
+                : siteContext.sites().find()
+                        .flatMap(site -> new PairKey(site.secret(), siteContext.random()).verifyTicket(path, ticket)).isPresent();
+        return admitted ? Optional.of(new PeerCall() {
             @Override
             public boolean isNew() {
                 // Only the leader can detect a replay.
@@ -76,7 +76,7 @@ public final class LeaderForwarder implements AutoCloseable {
 
             @Override
             public byte[] answer(byte[] call) throws IOException {
-                return ask(new Call(path, ticket, call));
+                return forward(new Call(path, ticket, call));
             }
         }) : Optional.empty();
     }
@@ -87,7 +87,7 @@ public final class LeaderForwarder implements AutoCloseable {
      */
     private boolean isInvited(String path, String ticket) {
         try {
-            byte[] answer = ask(new Call(path, ticket, new byte[0]));
+            byte[] answer = forward(new Call(path, ticket, new byte[0]));
             return answer.length == 1 && answer[0] == YES[0];
         } catch (IOException e) {
             LOG.debug("the invitation cannot be checked with the leader now", e);
@@ -95,9 +95,9 @@ public final class LeaderForwarder implements AutoCloseable {
         }
     }
 
-    private byte[] ask(Call call) throws IOException {
+    private byte[] forward(Call call) throws IOException {
         try {
-            return threads.submit(() -> members.leader().ask(call.encode())).get();
+            return threads.submit(() -> siteContext.leader().forward(call.encode())).get();
         } catch (ExecutionException e) {
             throw new IOException(Optional.ofNullable(e.getCause()).map(Throwable::getMessage)
                     .orElse("the leader did not answer"), e);

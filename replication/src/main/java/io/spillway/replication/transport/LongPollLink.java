@@ -28,9 +28,9 @@ public final class LongPollLink implements Link, AutoCloseable {
     /** Longer than any response takes while the peer is up. */
     public static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** Proxies close connections on which nothing happens for a minute. */
-    static final Duration HOLD = Duration.ofSeconds(20);
+    static final Duration MAX_POLL_HOLD = Duration.ofSeconds(20);
     /** How often a waiting poll checks for shutdown. */
-    private static final Duration LOOK = Duration.ofMillis(250);
+    private static final Duration CLOSE_CHECK_INTERVAL = Duration.ofMillis(250);
 
     /** The other site runs this many pollers in every release. Each one either polls or works on a request. */
     public static final int POLLERS = 4;
@@ -42,7 +42,7 @@ public final class LongPollLink implements Link, AutoCloseable {
     /** For each unanswered request that a poll has taken, the last poll that had arrived by then. */
     private final Map<Long, Long> delivered = new ConcurrentHashMap<>();
     /** The queue is bounded, because each request has a thread waiting for its response. */
-    private final BlockingQueue<Numbered<Said>> spoken = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Numbered<Said>> queued = new LinkedBlockingQueue<>();
     private final Map<Long, CompletableFuture<Answered>> unanswered = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
@@ -53,12 +53,12 @@ public final class LongPollLink implements Link, AutoCloseable {
     }
 
     @Override
-    public Answered say(Said message) throws IOException {
+    public Answered send(Said message) throws IOException {
         long number = numbers.incrementAndGet();
         CompletableFuture<Answered> answer = new CompletableFuture<>();
         unanswered.put(number, answer);
-        Numbered<Said> words = new Numbered<>(number, message);
-        spoken.add(words);
+        Numbered<Said> outgoing = new Numbered<>(number, message);
+        queued.add(outgoing);
         try {
             return answer.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
@@ -69,7 +69,7 @@ public final class LongPollLink implements Link, AutoCloseable {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted because the appliance is shutting down", e);
         } finally {
-            boolean _ = spoken.remove(words);
+            boolean _ = queued.remove(outgoing);
             unanswered.remove(number);
             delivered.remove(number);
         }
@@ -80,7 +80,7 @@ public final class LongPollLink implements Link, AutoCloseable {
      *
      * @param last the peer's response to its previous request
      */
-    public Optional<Numbered<Said>> listen(Optional<Numbered<Answered>> last) throws IOException {
+    public Optional<Numbered<Said>> handlePoll(Optional<Numbered<Answered>> last) throws IOException {
         last.ifPresent(reply -> {
             CompletableFuture<Answered> waiting = unanswered.get(reply.number());
             if (waiting != null) {
@@ -89,10 +89,10 @@ public final class LongPollLink implements Link, AutoCloseable {
         });
         long poll = register();
         try {
-            long end = System.nanoTime() + HOLD.toNanos();
+            long end = System.nanoTime() + MAX_POLL_HOLD.toNanos();
             Optional<Numbered<Said>> next = Optional.empty();
             while (next.isEmpty() && !closed && polls.contains(poll) && System.nanoTime() < end) {
-                next = Optional.ofNullable(spoken.poll(LOOK.toMillis(), TimeUnit.MILLISECONDS));
+                next = Optional.ofNullable(queued.poll(CLOSE_CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
             }
             next.ifPresent(request -> delivered.put(request.number(), lastPoll.get()));
             return next;

@@ -19,28 +19,28 @@ import io.spillway.cluster.api.digest.Digests;
  * called site picks a random session number, and accepts each call of that session once.
  */
 public final class PairKey {
-    private static final int SALT = 16;
-    private static final int HEAD = SALT + 2 * Long.BYTES;
+    private static final int SALT_BYTES = 16;
+    private static final int HEAD_BYTES = SALT_BYTES + 2 * Long.BYTES;
     /** The replay window covers several seconds of calls on a saturated link. */
-    private static final int WINDOW = 1024;
+    private static final int REPLAY_WINDOW = 1024;
     private static final HexFormat HEX = HexFormat.of();
 
-    private final byte[] call;
-    private final byte[] answer;
-    private final byte[] door;
+    private final byte[] callKey;
+    private final byte[] responseKey;
+    private final byte[] ticketKey;
     private final SecureRandom random;
     /** The session number for incoming calls. It changes at each restart. */
     private final long session;
     private long highest;
     /** The latest call numbers received, indexed modulo the window, since concurrent calls may arrive out of order. */
-    private final long[] come = new long[WINDOW];
+    private final long[] received = new long[REPLAY_WINDOW];
 
     /** @param secret that both sites have */
     public PairKey(Secret secret, SecureRandom random) {
         byte[] shared = secret.reveal().getBytes(StandardCharsets.UTF_8);
-        this.call = derive(shared, "call".getBytes(StandardCharsets.US_ASCII));
-        this.answer = derive(shared, "answer".getBytes(StandardCharsets.US_ASCII));
-        this.door = derive(shared, "door".getBytes(StandardCharsets.US_ASCII));
+        this.callKey = derive(shared, "call".getBytes(StandardCharsets.US_ASCII));
+        this.responseKey = derive(shared, "answer".getBytes(StandardCharsets.US_ASCII));
+        this.ticketKey = derive(shared, "door".getBytes(StandardCharsets.US_ASCII));
         this.random = random;
         this.session = random.nextLong();
     }
@@ -54,7 +54,7 @@ public final class PairKey {
     }
 
     /** A call's position: the called site's session, and an increasing number. */
-    record Place(long session, long number) {}
+    record CallSequence(long session, long number) {}
 
     /**
      * A sealed call.
@@ -65,22 +65,22 @@ public final class PairKey {
     @SuppressWarnings("ArrayRecordComponent") // sent once, never compared
     record Call(byte[] head, String ticket, SealedBlocks.Sealing sealed) {}
 
-    Call seal(String path, Place place, ByteBuffer... message) {
-        byte[] head = ByteBuffer.allocate(HEAD).put(salt()).putLong(place.session).putLong(place.number).array();
+    Call seal(String path, CallSequence sequence, ByteBuffer... message) {
+        byte[] head = ByteBuffer.allocate(HEAD_BYTES).put(salt()).putLong(sequence.session).putLong(sequence.number).array();
         byte[] whole = join(head, path.getBytes(StandardCharsets.UTF_8));
-        return new Call(whole, HEX.formatHex(head) + ":" + HEX.formatHex(derive(door, whole)),
-                new SealedBlocks.Sealing(derive(call, whole), message));
+        return new Call(whole, HEX.formatHex(head) + ":" + HEX.formatHex(derive(ticketKey, whole)),
+                new SealedBlocks.Sealing(derive(callKey, whole), message));
     }
 
     /** Returns the call's head if its ticket was made with the shared secret for this path. */
-    public Optional<byte[]> head(String path, String ticket) {
+    public Optional<byte[]> verifyTicket(String path, String ticket) {
         int colon = ticket.indexOf(':');
         try {
-            if (colon != 2 * HEAD) {
+            if (colon != 2 * HEAD_BYTES) {
                 return Optional.empty();
             }
             byte[] whole = join(HEX.parseHex(ticket.substring(0, colon)), path.getBytes(StandardCharsets.UTF_8));
-            return MessageDigest.isEqual(derive(door, whole), HEX.parseHex(ticket.substring(colon + 1)))
+            return MessageDigest.isEqual(derive(ticketKey, whole), HEX.parseHex(ticket.substring(colon + 1)))
                     ? Optional.of(whole)
                     : Optional.empty();
         } catch (IllegalArgumentException _) {
@@ -90,49 +90,49 @@ public final class PairKey {
 
     /** Records a call, and returns true only if it belongs to this session and is not a replay. */
     public synchronized boolean isNew(byte[] head) {
-        ByteBuffer place = ByteBuffer.wrap(head, SALT, 2 * Long.BYTES);
-        if (place.getLong() != session) {
+        ByteBuffer sequence = ByteBuffer.wrap(head, SALT_BYTES, 2 * Long.BYTES);
+        if (sequence.getLong() != session) {
             return false;
         }
-        long number = place.getLong();
+        long number = sequence.getLong();
         highest = Math.max(highest, number);
-        int index = Math.floorMod(number, WINDOW);
-        if (number <= highest - WINDOW || come[index] >= number) {
+        int index = Math.floorMod(number, REPLAY_WINDOW);
+        if (number <= highest - REPLAY_WINDOW || received[index] >= number) {
             return false;
         }
-        come[index] = number;
+        received[index] = number;
         return true;
     }
 
     /** Returns whether the session is this site's own, which means that the site has called itself. */
-    boolean isOwn(Place place) {
-        return place.session == session;
+    boolean isOwnSession(CallSequence sequence) {
+        return sequence.session == session;
     }
 
     /** Returns the position at which a caller with an unknown session or a stale number must continue. */
-    public synchronized Place next() {
-        return new Place(session, highest + 1);
+    public synchronized CallSequence nextSequence() {
+        return new CallSequence(session, highest + 1);
     }
 
     /** @throws SealException if it was not sealed with this key, or has another head */
     public ByteBuffer openCall(byte[] head, byte[] sealed) throws SealException {
-        return SealedBlocks.open(derive(call, head), sealed, 0);
+        return SealedBlocks.open(derive(callKey, head), sealed, 0);
     }
 
     public byte[] sealAnswer(byte[] head, ByteBuffer... message) {
         byte[] salt = salt();
-        return SealedBlocks.seal(derive(answer, head, salt), salt, message);
+        return SealedBlocks.seal(derive(responseKey, head, salt), salt, message);
     }
 
     ByteBuffer openAnswer(Call to, byte[] sealed) throws SealException {
-        if (sealed.length < SALT) {
+        if (sealed.length < SALT_BYTES) {
             throw new SealException("a response of " + sealed.length + " bytes is too short");
         }
-        return SealedBlocks.open(derive(answer, to.head, Arrays.copyOf(sealed, SALT)), sealed, SALT);
+        return SealedBlocks.open(derive(responseKey, to.head, Arrays.copyOf(sealed, SALT_BYTES)), sealed, SALT_BYTES);
     }
 
     private byte[] salt() {
-        byte[] salt = new byte[SALT];
+        byte[] salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
         return salt;
     }

@@ -20,11 +20,11 @@ import io.spillway.cluster.api.name.ClusterId;
 public final class Pairing {
     private static final String CURVE = "X25519";
 
-    private final KeyPair mine;
+    private final KeyPair keyPair;
 
     public Pairing() {
         try {
-            mine = KeyPairGenerator.getInstance(CURVE).generateKeyPair();
+            keyPair = KeyPairGenerator.getInstance(CURVE).generateKeyPair();
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java has " + CURVE, e);
         }
@@ -39,13 +39,13 @@ public final class Pairing {
     public record Greeting(ClusterId id, String name, byte[] key) {}
 
     public byte[] key() {
-        return mine.getPublic().getEncoded();
+        return keyPair.getPublic().getEncoded();
     }
 
     public Secret secretWith(byte[] theirs) {
         try {
             KeyAgreement agreement = KeyAgreement.getInstance(CURVE);
-            agreement.init(mine.getPrivate());
+            agreement.init(keyPair.getPrivate());
             agreement.doPhase(KeyFactory.getInstance(CURVE).generatePublic(new X509EncodedKeySpec(theirs)), true);
             return new Secret(HexFormat.of().formatHex(PairKey.derive(agreement.generateSecret(), new byte[]{1})));
         } catch (GeneralSecurityException e) {
@@ -54,11 +54,11 @@ public final class Pairing {
     }
 
     /** Generates 25 letters and digits in five groups, since an operator may have to type them. */
-    public static String token(SecureRandom random) {
-        String signs = "ABCDEFGHJKLMNPQRSTUVWXYZ23456789";
+    public static String newToken(SecureRandom random) {
+        String alphabet = "ABCDEFGHJKLMNPQRSTUVWXYZ23456789";
         StringBuilder token = new StringBuilder();
         for (int i = 0; i < 25; i++) {
-            token.append(i > 0 && i % 5 == 0 ? "-" : "").append(signs.charAt(random.nextInt(signs.length())));
+            token.append(i > 0 && i % 5 == 0 ? "-" : "").append(alphabet.charAt(random.nextInt(alphabet.length())));
         }
         return token.toString();
     }

@@ -29,7 +29,7 @@ import io.spillway.cluster.api.access.ProxyLogin;
 import io.spillway.line.Lane;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.transport.PairKey.Call;
-import io.spillway.replication.transport.PairKey.Place;
+import io.spillway.replication.transport.PairKey.CallSequence;
 import io.spillway.replication.transport.PairKey.SealException;
 
 /**
@@ -39,31 +39,31 @@ import io.spillway.replication.transport.PairKey.SealException;
 public final class PeerSiteClient implements AutoCloseable {
     private static final Pattern REASON = Pattern.compile("<Message>([^<]*)</Message>");
     /** The statuses with which an admin port or an unrelated server responds. */
-    private static final Set<Integer> OTHER_PORT = Set.of(400, 401, 404, 405, 415);
-    private static final Duration CONNECT = Duration.ofSeconds(5);
+    private static final Set<Integer> WRONG_PORT_STATUSES = Set.of(400, 401, 404, 405, 415);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     /** Equals the S3 port's limit for a call, because a polling site receives requests as responses. */
-    static final int MAX_ANSWER = 16 << 20;
+    static final int MAX_RESPONSE_BYTES = 16 << 20;
     /** Bounds the memory of all concurrent responses, since a response is authenticated only once it is complete. */
-    private static final int ALL_ANSWERS = MAX_ANSWER
-            + Math.max(MAX_ANSWER, Message.Pieces.STREAMS * Message.Pieces.MAX_BYTES);
+    private static final int MAX_TOTAL_RESPONSE_BYTES = MAX_RESPONSE_BYTES
+            + Math.max(MAX_RESPONSE_BYTES, Message.Pieces.STREAMS * Message.Pieces.MAX_BYTES);
     /** The minimum heap cost of one part of a response. */
-    private static final int LEAST_PART = 64;
+    private static final int MIN_PART_BYTES = 64;
     /** Only this much of an error response is searched for its message. */
-    private static final int REFUSAL = 4 << 10;
+    private static final int MAX_ERROR_BYTES = 4 << 10;
 
     /** The first call after the peer restarts only learns its session, and another call may intervene. */
-    private static final int TRIES = 3;
+    private static final int MAX_ATTEMPTS = 3;
     /** The first byte of a response says whether the call was executed. */
     private static final byte NOT_NEW = 0;
     private static final byte DONE = 1;
 
     private final List<URI> endpoints;
     private final PairKey key;
-    private final HttpClient http = ProxyLogin.httpClient().connectTimeout(CONNECT)
+    private final HttpClient http = ProxyLogin.httpClient().connectTimeout(CONNECT_TIMEOUT)
             .version(HttpClient.Version.HTTP_1_1).build();
-    private final Semaphore room = new Semaphore(ALL_ANSWERS);
-    private Place next = new Place(0, 0);
+    private final Semaphore responseMemory = new Semaphore(MAX_TOTAL_RESPONSE_BYTES);
+    private CallSequence next = new CallSequence(0, 0);
     private volatile URI endpoint;
 
     /** @param endpoints at least one */
@@ -96,23 +96,23 @@ public final class PeerSiteClient implements AutoCloseable {
     }
 
     private ByteBuffer call(URI endpoint, String path, Duration timeout, ByteBuffer... message) throws IOException {
-        for (int i = 0; i < TRIES; i++) {
+        for (int i = 0; i < MAX_ATTEMPTS; i++) {
             ByteBuffer answer = send(endpoint, path, message, timeout);
             if (answer.get() == DONE) {
                 return answer;
             }
-            Place there = new Place(answer.getLong(), answer.getLong());
-            if (key.isOwn(there)) {
+            CallSequence there = new CallSequence(answer.getLong(), answer.getLong());
+            if (key.isOwnSession(there)) {
                 throw new IOException("the other site's address " + endpoint
                         + " points to this appliance itself; correct it with: spillway site set-endpoint URL");
             }
-            goOn(there);
+            resynchronize(there);
         }
         throw new IOException(endpoint + " rejects this request as a replay; is there a second site that calls it?");
     }
 
     /** Builds the response to a call that was executed. */
-    public static ByteBuffer[] done(ByteBuffer... message) {
+    public static ByteBuffer[] successResponse(ByteBuffer... message) {
         ByteBuffer[] answer = new ByteBuffer[message.length + 1];
         answer[0] = ByteBuffer.wrap(new byte[]{DONE});
         System.arraycopy(message, 0, answer, 1, message.length);
@@ -120,34 +120,34 @@ public final class PeerSiteClient implements AutoCloseable {
     }
 
     /** Builds the response to a replayed or stale call, with the sequence at which to continue. */
-    public static ByteBuffer goOnAt(Place next) {
+    public static ByteBuffer resyncResponse(CallSequence next) {
         return ByteBuffer.allocate(1 + 2 * Long.BYTES).put(NOT_NEW).putLong(next.session()).putLong(next.number())
                 .flip();
     }
 
-    private synchronized Place takePlace() {
-        Place taken = next;
-        next = new Place(taken.session(), taken.number() + 1);
+    private synchronized CallSequence nextSequence() {
+        CallSequence taken = next;
+        next = new CallSequence(taken.session(), taken.number() + 1);
         return taken;
     }
 
     /** Adopts the peer's sequence unless a concurrent call has already advanced past it. */
-    private synchronized void goOn(Place there) {
+    private synchronized void resynchronize(CallSequence there) {
         if (there.session() != next.session() || there.number() > next.number()) {
             next = there;
         }
     }
 
     private ByteBuffer send(URI endpoint, String path, ByteBuffer[] message, Duration timeout) throws IOException {
-        Call call = key.seal(path, takePlace(), message);
+        Call call = key.seal(path, nextSequence(), message);
         HttpRequest request = HttpRequest.newBuilder(endpoint.resolve(path)).timeout(timeout)
                 .header("Authorization", PeerCall.SCHEME + call.ticket())
-                .POST(new Sealed(call.sealed())).build();
-        try (Body body = new Body()) {
-            int status = statusOf(endpoint, request, body, timeout);
+                .POST(new SealedPublisher(call.sealed())).build();
+        try (ResponseBody body = new ResponseBody()) {
+            int status = sendAndAwait(endpoint, request, body, timeout);
             Lane.answered(status);
             if (status != 200) {
-                Matcher reason = REASON.matcher(body.begin());
+                Matcher reason = REASON.matcher(body.errorText());
                 throw new IOException(endpoint + " answered with status " + status
                         + (status == 403
                                 ? PeerCall.operation(path).equals(PeerCall.PAIR)
@@ -156,19 +156,19 @@ public final class PeerSiteClient implements AutoCloseable {
                                         : ": it does not know this site"
                                 : reason.find()
                                         ? ": " + reason.group(1)
-                                        : OTHER_PORT.contains(status)
+                                        : WRONG_PORT_STATUSES.contains(status)
                                                 ? ", so it is not a Spillway S3 port; check that it is not the admin port"
                                                 : ""));
             }
-            return key.openAnswer(call, body.whole());
+            return key.openAnswer(call, body.toBytes());
         } catch (SealException e) {
             throw new IOException(endpoint + " is not the other site of this pair: " + e.getMessage(), e);
         }
     }
 
     /** The client's own publisher copies a body into buffers of 16 KiB, each of which takes a write and a change of threads. */
-    private record Sealed(SealedBlocks.Sealing body) implements HttpRequest.BodyPublisher {
-        private static final int PART = SealedBlocks.Sealing.PART;
+    private record SealedPublisher(SealedBlocks.Sealing body) implements HttpRequest.BodyPublisher {
+        private static final int PART = SealedBlocks.Sealing.PART_BYTES;
 
         @Override
         public long contentLength() {
@@ -204,7 +204,7 @@ public final class PeerSiteClient implements AutoCloseable {
     }
 
     /** Waits for the whole response. The HTTP client's timeout covers only the headers, and a body may never end. */
-    private int statusOf(URI endpoint, HttpRequest request, Body body, Duration timeout) throws IOException {
+    private int sendAndAwait(URI endpoint, HttpRequest request, ResponseBody body, Duration timeout) throws IOException {
         CompletableFuture<HttpResponse<Void>> answer = http.sendAsync(request,
                 HttpResponse.BodyHandlers.ofByteArrayConsumer(body));
         try {
@@ -230,7 +230,7 @@ public final class PeerSiteClient implements AutoCloseable {
      * Collects a response. It reserves memory for the bytes received rather than those announced, and releases it on
      * close.
      */
-    private final class Body implements Consumer<Optional<byte[]>>, AutoCloseable {
+    private final class ResponseBody implements Consumer<Optional<byte[]>>, AutoCloseable {
         private final List<byte[]> parts = new ArrayList<>();
         private int size;
         private int held;
@@ -239,31 +239,31 @@ public final class PeerSiteClient implements AutoCloseable {
         @Override
         public synchronized void accept(Optional<byte[]> part) {
             int more = part.map(some -> some.length).orElse(0);
-            if (closed || size + more > MAX_ANSWER || !room.tryAcquire(Math.max(more, LEAST_PART))) {
+            if (closed || size + more > MAX_RESPONSE_BYTES || !responseMemory.tryAcquire(Math.max(more, MIN_PART_BYTES))) {
                 throw new IllegalStateException(
-                        "a response may have at most " + MAX_ANSWER + " bytes, and all concurrent responses at most " + ALL_ANSWERS);
+                        "a response may have at most " + MAX_RESPONSE_BYTES + " bytes, and all concurrent responses at most " + MAX_TOTAL_RESPONSE_BYTES);
             }
             part.ifPresent(parts::add);
             size += more;
-            held += Math.max(more, LEAST_PART);
+            held += Math.max(more, MIN_PART_BYTES);
         }
 
-        synchronized byte[] whole() {
+        synchronized byte[] toBytes() {
             ByteBuffer whole = ByteBuffer.allocate(size);
             parts.forEach(whole::put);
             return whole.array();
         }
 
-        synchronized String begin() {
-            byte[] whole = whole();
-            return new String(whole, 0, Math.min(whole.length, REFUSAL), StandardCharsets.UTF_8);
+        synchronized String errorText() {
+            byte[] whole = toBytes();
+            return new String(whole, 0, Math.min(whole.length, MAX_ERROR_BYTES), StandardCharsets.UTF_8);
         }
 
         @Override
         public synchronized void close() {
             closed = true;
             parts.clear();
-            room.release(held);
+            responseMemory.release(held);
         }
     }
 

@@ -19,9 +19,9 @@ import io.spillway.replication.transport.PairKey.SealException;
  * number of calls: these small blocks reach it after 16 MiB, whereas whole messages would need a GiB.
  */
 final class SealedBlocks {
-    private static final int CLEAR = 4 << 10;
-    private static final int TAG = 16;
-    private static final int BLOCK = CLEAR + TAG;
+    private static final int PLAINTEXT_BLOCK_BYTES = 4 << 10;
+    private static final int TAG_BYTES = 16;
+    private static final int SEALED_BLOCK_BYTES = PLAINTEXT_BLOCK_BYTES + TAG_BYTES;
 
     private final Cipher cipher;
     private final int mode;
@@ -47,36 +47,36 @@ final class SealedBlocks {
     /** A message that is sealed part by part while it is sent. A whole sealed copy would live long enough to cause full collections. */
     static final class Sealing {
         /** Parts are small, because the unsent rest of a partial socket write is copied again each time. */
-        static final int PART = 32 * BLOCK;
+        static final int PART_BYTES = 32 * SEALED_BLOCK_BYTES;
 
         private final byte[] key;
         private final ByteBuffer[] message;
-        private final int clear;
+        private final int plaintextBytes;
 
         Sealing(byte[] key, ByteBuffer... message) {
             this.key = key;
             this.message = message;
-            this.clear = Arrays.stream(message).mapToInt(ByteBuffer::remaining).sum();
+            this.plaintextBytes = Arrays.stream(message).mapToInt(ByteBuffer::remaining).sum();
         }
 
         int length() {
-            return clear + Math.max(1, Math.ceilDiv(clear, CLEAR)) * TAG;
+            return plaintextBytes + Math.max(1, Math.ceilDiv(plaintextBytes, PLAINTEXT_BLOCK_BYTES)) * TAG_BYTES;
         }
 
-        /** @param offset a multiple of {@link #PART} */
+        /** @param offset a multiple of {@link #PART_BYTES} */
         ByteBuffer part(int offset) {
-            byte[] sealed = new byte[Math.min(PART, length() - offset)];
-            fill(offset / BLOCK, sealed, 0);
+            byte[] sealed = new byte[Math.min(PART_BYTES, length() - offset)];
+            fill(offset / SEALED_BLOCK_BYTES, sealed, 0);
             return ByteBuffer.wrap(sealed);
         }
 
         private void fill(int firstBlock, byte[] sealed, int start) {
-            byte[] block = new byte[Math.min(CLEAR, clear)];
+            byte[] block = new byte[Math.min(PLAINTEXT_BLOCK_BYTES, plaintextBytes)];
             try {
                 SealedBlocks blocks = new SealedBlocks(Cipher.ENCRYPT_MODE, key);
                 for (int number = firstBlock, at = start; at < sealed.length; number++) {
-                    blocks.begin(number, clear - number * CLEAR <= CLEAR);
-                    at += blocks.cipher.doFinal(block, 0, gather(number * CLEAR, block), sealed, at);
+                    blocks.initBlock(number, plaintextBytes - number * PLAINTEXT_BLOCK_BYTES <= PLAINTEXT_BLOCK_BYTES);
+                    at += blocks.cipher.doFinal(block, 0, gather(number * PLAINTEXT_BLOCK_BYTES, block), sealed, at);
                 }
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("a message cannot be sealed", e);
@@ -114,17 +114,17 @@ final class SealedBlocks {
 
     private byte[] open(byte[] sealed, int from) throws GeneralSecurityException {
         int length = sealed.length - from;
-        int blocks = Math.max(1, Math.ceilDiv(length, BLOCK));
-        byte[] message = new byte[Math.max(0, length - blocks * TAG)];
+        int blocks = Math.max(1, Math.ceilDiv(length, SEALED_BLOCK_BYTES));
+        byte[] message = new byte[Math.max(0, length - blocks * TAG_BYTES)];
         for (int i = 0; i < blocks; i++) {
-            begin(i, i == blocks - 1);
-            int _ = cipher.doFinal(sealed, from + i * BLOCK, Math.min(BLOCK, length - i * BLOCK), message, i * CLEAR);
+            initBlock(i, i == blocks - 1);
+            int _ = cipher.doFinal(sealed, from + i * SEALED_BLOCK_BYTES, Math.min(SEALED_BLOCK_BYTES, length - i * SEALED_BLOCK_BYTES), message, i * PLAINTEXT_BLOCK_BYTES);
         }
         return message;
     }
 
-    private void begin(int number, boolean last) throws GeneralSecurityException {
-        cipher.init(mode, key, new GCMParameterSpec(8 * TAG,
+    private void initBlock(int number, boolean last) throws GeneralSecurityException {
+        cipher.init(mode, key, new GCMParameterSpec(8 * TAG_BYTES,
                 ByteBuffer.allocate(12).putInt(last ? 1 : 0).putLong(number).array()));
     }
 }

@@ -16,10 +16,10 @@ class LongPollLinkTest {
     void aRequestTakenByAPollOfARestartedSiteFailsWithoutAwaitingTheTimeout() throws Exception {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
                 LongPollLink link = new LongPollLink(0)) {
-            Future<?> answer = threads.submit(() -> link.say(new Message.Offer(1)));
-            assertThat(link.listen(Optional.empty())).isPresent();
+            Future<?> answer = threads.submit(() -> link.send(new Message.Offer(1)));
+            assertThat(link.handlePoll(Optional.empty())).isPresent();
             for (int i = 0; i < LongPollLink.POLLERS; i++) {
-                var _ = threads.submit(() -> link.listen(Optional.empty()));
+                var _ = threads.submit(() -> link.handlePoll(Optional.empty()));
             }
             assertThatThrownBy(answer::get).hasRootCauseMessage("the request was lost");
         }

@@ -81,10 +81,10 @@ class PeerSiteClientTest {
             Future<Long> sent = answer("3000000000", 3_000_000_000L);
             assertThatThrownBy(() -> link.call(PATH, LONG, ByteBuffer.allocate(1))).isInstanceOf(IOException.class)
                     .hasMessageContaining("at most 16777216 bytes");
-            assertThat(sent.get()).isLessThan(10L * PeerSiteClient.MAX_ANSWER);
+            assertThat(sent.get()).isLessThan(10L * PeerSiteClient.MAX_RESPONSE_BYTES);
         }
         // The memory is free again: the largest answer is read to its end.
-        Future<Long> _ = answer("" + PeerSiteClient.MAX_ANSWER, PeerSiteClient.MAX_ANSWER);
+        Future<Long> _ = answer("" + PeerSiteClient.MAX_RESPONSE_BYTES, PeerSiteClient.MAX_RESPONSE_BYTES);
         assertThatThrownBy(() -> link.call(PATH, LONG, ByteBuffer.allocate(1)))
                 .hasMessageContaining("is not the other site");
     }

@@ -24,13 +24,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class AlarmBook {
     /** An operator reads no more than this. Evicting an alarm is safe, because a lasting fault raises it again. */
-    static final int LIMIT = 1000;
+    static final int MAX_ALARMS = 1000;
     /** The log names at most this many objects with the same fault, such as those of one pack. */
-    private static final int NAMED = 10;
+    private static final int MAX_LOGGED_OBJECTS = 10;
     private static final Logger LOG = LoggerFactory.getLogger(AlarmBook.class);
 
     private final Clock clock;
-    private final Map<String, Alarm> standing = new LinkedHashMap<>();
+    private final Map<String, Alarm> active = new LinkedHashMap<>();
     /** The object versions that have alarms, by alarm subject. */
     private final Map<String, Version> versions = new HashMap<>();
     /** The alarm subjects of versions whose remote bytes failed their checksums. */
@@ -50,7 +50,7 @@ public final class AlarmBook {
     }
 
     public synchronized void raise(String subject, String message) {
-        if (stands(subject, message)) {
+        if (putAlarm(subject, message)) {
             LOG.warn("{}: {}", subject, message);
         }
     }
@@ -58,7 +58,7 @@ public final class AlarmBook {
     /** Raises the alarm of a target that does not respond. */
     public synchronized void raiseUnreachable(String subject, String message) {
         raise(subject, message);
-        standing.computeIfPresent(subject, (_, alarm) -> new Alarm(subject, message, alarm.since(), alarm.times(), true));
+        active.computeIfPresent(subject, (_, alarm) -> new Alarm(subject, message, alarm.since(), alarm.times(), true));
     }
 
     /** Takes all alarms that the caller derives again at each check, and keeps the start time of each while it lasts. */
@@ -69,14 +69,14 @@ public final class AlarmBook {
     }
 
     /** Adds or updates an alarm, and returns whether it is new. */
-    private boolean stands(String subject, String message) {
-        Alarm known = standing.get(subject);
-        standing.put(subject, known == null
+    private boolean putAlarm(String subject, String message) {
+        Alarm known = active.get(subject);
+        active.put(subject, known == null
                 ? new Alarm(subject, message, clock.instant(), 1)
                 : new Alarm(subject, message, known.since(), known.times() + 1));
-        if (standing.size() > LIMIT) {
-            String next = leastMissed();
-            standing.remove(next);
+        if (active.size() > MAX_ALARMS) {
+            String next = chooseSubjectToEvict();
+            active.remove(next);
             versions.remove(next);
             corruptInTarget.remove(next);
         }
@@ -87,14 +87,14 @@ public final class AlarmBook {
      * Returns the oldest subject of the largest group of similar alarms, so that one fault in thousands of objects
      * cannot hide another.
      */
-    private String leastMissed() {
+    private String chooseSubjectToEvict() {
         Map<String, List<String>> alike = new LinkedHashMap<>();
-        standing.forEach(
-                (subject, alarm) -> alike.computeIfAbsent(trouble(alarm), _ -> new ArrayList<>()).add(subject));
+        active.forEach(
+                (subject, alarm) -> alike.computeIfAbsent(groupingKey(alarm), _ -> new ArrayList<>()).add(subject));
         return alike.values().stream().max(Comparator.comparingInt(List::size)).orElseThrow().getFirst();
     }
 
-    private String trouble(Alarm alarm) {
+    private String groupingKey(Alarm alarm) {
         return versions.containsKey(alarm.subject()) ? alarm.message() : alarm.subject();
     }
 
@@ -105,10 +105,10 @@ public final class AlarmBook {
 
     /** Raises an alarm about a version. The alarm ends when the version is deleted. */
     public synchronized void raise(Version version, String message) {
-        long alike = versions.keySet().stream().map(standing::get)
+        long alike = versions.keySet().stream().map(active::get)
                 .filter(other -> other != null && other.message().equals(message)).count();
         versions.put(version.subject(), version);
-        if (stands(version.subject(), message) && alike < NAMED) {
+        if (putAlarm(version.subject(), message) && alike < MAX_LOGGED_OBJECTS) {
             LOG.warn("{}: {}", version.subject(), message);
         }
     }
@@ -135,38 +135,38 @@ public final class AlarmBook {
     }
 
     public synchronized Optional<Alarm> find(String subject) {
-        return Optional.ofNullable(standing.get(subject));
+        return Optional.ofNullable(active.get(subject));
     }
 
-    public synchronized List<Version> versions() {
+    public synchronized List<Version> versionsWithAlarms() {
         return List.copyOf(versions.values());
     }
 
     public synchronized void clear(String subject) {
         versions.remove(subject);
         corruptInTarget.remove(subject);
-        if (standing.remove(subject) != null) {
+        if (active.remove(subject) != null) {
             LOG.info("{}: alarm cleared", subject);
         }
     }
 
     /** Returns the active alarms, oldest first. Objects with the same fault are merged into one alarm. */
-    public synchronized List<Alarm> standing() {
+    public synchronized List<Alarm> activeAlarms() {
         Map<String, List<Alarm>> alike = new LinkedHashMap<>();
-        for (Alarm alarm : standing.values()) {
-            alike.computeIfAbsent(trouble(alarm), _ -> new ArrayList<>()).add(alarm);
+        for (Alarm alarm : active.values()) {
+            alike.computeIfAbsent(groupingKey(alarm), _ -> new ArrayList<>()).add(alarm);
         }
-        return alike.values().stream().map(AlarmBook::together).toList();
+        return alike.values().stream().map(AlarmBook::mergeAlarms).toList();
     }
 
-    private static Alarm together(List<Alarm> alike) {
+    private static Alarm mergeAlarms(List<Alarm> alike) {
         Alarm first = alike.getFirst();
-        return new Alarm(line(first.subject()) + (alike.size() == 1 ? "" : " and " + (alike.size() - 1) + " more"),
-                line(first.message()), first.since(), alike.stream().mapToLong(Alarm::times).sum(), first.unreachable());
+        return new Alarm(toSingleLine(first.subject()) + (alike.size() == 1 ? "" : " and " + (alike.size() - 1) + " more"),
+                toSingleLine(first.message()), first.since(), alike.stream().mapToLong(Alarm::times).sum(), first.unreachable());
     }
 
     /** Replaces line breaks, because an alarm is one row of a list and contains names that clients chose. */
-    private static String line(String text) {
+    private static String toSingleLine(String text) {
         return text.replaceAll("\\R", "?");
     }
 }

@@ -25,7 +25,7 @@ public record AlarmNotice(Alarm alarm, Severity severity, String effect, String 
         return AlarmKind.explain(alarm);
     }
 
-    public AlarmNotice with(Severity measured, String measuredEffect) {
+    public AlarmNotice withSeverityAndEffect(Severity measured, String measuredEffect) {
         return new AlarmNotice(alarm, measured, measuredEffect, remedy, link);
     }
 

@@ -17,16 +17,16 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
  * A requested restore from an archive storage class.
  *
  * @param days how long the bytes should stay readable
- * @param asked the days requested from the target; fewer if a client extended the restore while it was running
+ * @param requestedDays the days requested from the target; fewer if a client extended the restore while it was running
  * @param end when the restored copy expires; empty while the restore is running
  */
-record ArchiveRestore(Subject subject, Instant begun, int days, int asked, Speed speed, Optional<Instant> end) {
-    private static final String NOTHING = "-";
+record ArchiveRestore(Subject subject, Instant begun, int days, int requestedDays, Speed speed, Optional<Instant> end) {
+    private static final String ABSENT = "-";
     static final RowCodec<ArchiveRestore> ROWS = RowLayout.ARCHIVE_RESTORE.ofFields(
-            (id, row) -> new ArchiveRestore(Subject.named(id), row.time("begun"), row.integer("days"),
-                    row.integer("asked"), Speed.valueOf(row.text("speed")), maybe(row.text("end")).map(Instant::parse)),
-            restore -> List.of(restore.begun, restore.days, restore.asked, restore.speed.name(),
-                    restore.end.map(Instant::toString).orElse(NOTHING)));
+            (id, row) -> new ArchiveRestore(Subject.parse(id), row.time("begun"), row.integer("days"),
+                    row.integer("asked"), Speed.valueOf(row.text("speed")), decodeOptionalField(row.text("end")).map(Instant::parse)),
+            restore -> List.of(restore.begun, restore.days, restore.requestedDays, restore.speed.name(),
+                    restore.end.map(Instant::toString).orElse(ABSENT)));
 
     /** Identifies one generation of a remote object. */
     record Subject(String target, String fingerprint, String key, Optional<String> version, Optional<String> etag) {
@@ -40,39 +40,39 @@ record ArchiveRestore(Subject subject, Instant begun, int days, int asked, Speed
 
         /** Encodes the fields as space-separated words. */
         String name() {
-            return String.join(" ", word(target), fingerprint, word(key),
-                    version.map(ArchiveRestore::word).orElse(NOTHING), etag.map(ArchiveRestore::word).orElse(NOTHING));
+            return String.join(" ", encodeField(target), fingerprint, encodeField(key),
+                    version.map(ArchiveRestore::encodeField).orElse(ABSENT), etag.map(ArchiveRestore::encodeField).orElse(ABSENT));
         }
 
-        static Subject named(String name) {
+        static Subject parse(String name) {
             String[] words = name.split(" ", -1);
-            return new Subject(ArchiveRestore.text(words[0]), words[1], ArchiveRestore.text(words[2]), maybe(words[3]),
-                    maybe(words[4]));
+            return new Subject(ArchiveRestore.decodeField(words[0]), words[1], ArchiveRestore.decodeField(words[2]), decodeOptionalField(words[3]),
+                    decodeOptionalField(words[4]));
         }
     }
 
-    ArchiveRestore wanted(int moreDays, Speed faster) {
-        return new ArchiveRestore(subject, begun, Math.max(days, moreDays), asked, faster, end);
+    ArchiveRestore withDaysAndSpeed(int moreDays, Speed faster) {
+        return new ArchiveRestore(subject, begun, Math.max(days, moreDays), requestedDays, faster, end);
     }
 
-    ArchiveRestore done(Instant until) {
-        return new ArchiveRestore(subject, begun, days, asked, speed, Optional.of(until));
+    ArchiveRestore completedUntil(Instant until) {
+        return new ArchiveRestore(subject, begun, days, requestedDays, speed, Optional.of(until));
     }
 
-    boolean isOver(Instant now) {
+    boolean isExpired(Instant now) {
         return end.isPresent() && !end.get().isAfter(now);
     }
 
-    private static Optional<String> maybe(String word) {
-        return word.equals(NOTHING) ? Optional.empty() : Optional.of(text(word));
+    private static Optional<String> decodeOptionalField(String word) {
+        return word.equals(ABSENT) ? Optional.empty() : Optional.of(decodeField(word));
     }
 
     /** Escapes dashes too, because a lone dash marks an absent value. */
-    private static String word(String text) {
+    private static String encodeField(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("-", "%2D");
     }
 
-    private static String text(String word) {
+    private static String decodeField(String word) {
         return URLDecoder.decode(word, StandardCharsets.UTF_8);
     }
 }

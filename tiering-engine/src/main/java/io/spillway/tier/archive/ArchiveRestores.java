@@ -28,7 +28,7 @@ import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
 import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
@@ -47,91 +47,91 @@ import org.slf4j.LoggerFactory;
  */
 public final class ArchiveRestores {
     /** An archive of a hundred million small objects has 25,000 packs. */
-    private static final int MOST = 200_000;
-    private static final int BYTES = 1000;
+    private static final int MAX_RESTORES = 200_000;
+    private static final int HEAP_BYTES_PER_RESTORE = 1000;
     /**
      * The lifetime of restored copies that the appliance reads itself; it is long because very many may be needed
      * together. They use the cheapest speed, since an urgent caller has already requested a faster one.
      */
-    private static final int DAYS = 7;
-    public static final Duration KEPT = Duration.ofDays(DAYS);
-    private static final Speed SPEED = Speed.BULK;
+    private static final int INTERNAL_RESTORE_DAYS = 7;
+    public static final Duration RESTORED_COPY_LIFETIME = Duration.ofDays(INTERNAL_RESTORE_DAYS);
+    private static final Speed DEFAULT_SPEED = Speed.BULK;
     private static final Logger LOG = LoggerFactory.getLogger(ArchiveRestores.class);
-    private static final Duration FIRST_LOOK = Duration.ofSeconds(5);
-    private static final Duration LONGEST_REST = Duration.ofMinutes(30);
+    private static final Duration MIN_POLL_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration MAX_POLL_INTERVAL = Duration.ofMinutes(30);
     /** Restore requests pause after a refusal, because thousands of objects may be waiting for the same target. */
-    private static final Duration REFUSED = Duration.ofMinutes(1);
+    private static final Duration REFUSAL_BACKOFF = Duration.ofMinutes(1);
     /** Each expiry pass costs a listing in targets that need it. */
     private static final Duration EXPIRE_EVERY = Duration.ofHours(6);
-    private static final long NEARLY_A_DAY = 22;
-    private static final int LOCKS = 64;
+    private static final long MIN_HOURS_PER_RESTORE_DAY = 22;
+    private static final int LOCK_STRIPES = 64;
     /** After reloading all restores, the cache waits this many times as long as the reload took. */
-    private static final int PART_READING = 20;
+    private static final int RELOAD_PAUSE_FACTOR = 20;
 
     private final Targets targets;
     private final AlarmBook alarms;
     private final InstantSource clock;
     private final TypedTable<ArchiveRestore> rows;
     /** All restores as last loaded, plus this node's changes since. */
-    private final Map<Subject, ArchiveRestore> known = new ConcurrentHashMap<>();
+    private final Map<Subject, ArchiveRestore> cache = new ConcurrentHashMap<>();
     private volatile Instant nextExpiry = Instant.MIN;
-    private long readAgain = System.nanoTime();
+    private long nextReloadNanos = System.nanoTime();
     /** When to poll each restore next. After a restart, all are due. */
-    private final Map<Subject, Instant> looks = new ConcurrentHashMap<>();
+    private final Map<Subject, Instant> nextPolls = new ConcurrentHashMap<>();
     /** When the backoff ends for each refused target and speed. S3 refuses expedited restores under high demand. */
-    private final Map<Quickness, Instant> refused = new ConcurrentHashMap<>();
+    private final Map<TargetSpeed, Instant> backoffUntil = new ConcurrentHashMap<>();
     private final AtomicLong done = new AtomicLong();
-    private final AtomicBoolean doneAside = new AtomicBoolean();
+    private final AtomicBoolean hasUnreportedCompletion = new AtomicBoolean();
     /** The cache uses at most an eighth of the heap. */
-    private final int most = (int) Math.min(MOST, Runtime.getRuntime().maxMemory() / 8 / BYTES);
-    private final Object[] locks = IntStream.range(0, LOCKS).mapToObj(_ -> new Object()).toArray();
+    private final int maxRestores = (int) Math.min(MAX_RESTORES, Runtime.getRuntime().maxMemory() / 8 / HEAP_BYTES_PER_RESTORE);
+    private final Object[] locks = IntStream.range(0, LOCK_STRIPES).mapToObj(_ -> new Object()).toArray();
 
-    private record Quickness(String target, Speed speed) {}
+    private record TargetSpeed(String target, Speed speed) {}
 
-    public ArchiveRestores(Targets targets, AlarmBook alarms, InstantSource clock, KeptTexts texts) {
+    public ArchiveRestores(Targets targets, AlarmBook alarms, InstantSource clock, StateStore stateStore) {
         this.targets = targets;
         this.alarms = alarms;
         this.clock = clock;
-        this.rows = ArchiveRestore.ROWS.in(texts);
+        this.rows = ArchiveRestore.ROWS.in(stateStore);
     }
 
     /** Returns the recorded restore status of the remote object, without calling the target. */
     public Optional<Restoration> find(RemoteCopy copy) {
-        return find(Subject.of(copy)).map(ArchiveRestores::told);
+        return find(Subject.of(copy)).map(ArchiveRestores::toRestoration);
     }
 
     /**
      * Requests a restore for at least the given days, and returns the previous status. Clients may use half of the
      * restore slots, which leaves the rest for recalls.
      */
-    public Optional<Restoration> ask(RemoteCopy copy, int days, Speed speed) throws ObjectStoreException {
-        requireRoom(Subject.of(copy), most / 2);
-        return ask(Subject.of(copy), days, speed).map(ArchiveRestores::told);
+    public Optional<Restoration> requestRestore(RemoteCopy copy, int days, Speed speed) throws ObjectStoreException {
+        requireFreeSlot(Subject.of(copy), maxRestores / 2);
+        return requestRestore(Subject.of(copy), days, speed).map(ArchiveRestores::toRestoration);
     }
 
     /** Requests a restore for a recall, which may use all restore slots. */
-    public void hurry(RemoteCopy copy, Speed speed) throws ObjectStoreException {
-        ask(Subject.of(copy), DAYS, speed);
+    public void requestForRecall(RemoteCopy copy, Speed speed) throws ObjectStoreException {
+        requestRestore(Subject.of(copy), INTERNAL_RESTORE_DAYS, speed);
     }
 
     /**
      * Requests a restore, if needed, for bytes that will be read later. It leaves slots free for recalls and clients.
      */
-    public void ahead(RemoteCopy copy) throws ObjectStoreException {
+    public void requestInAdvance(RemoteCopy copy) throws ObjectStoreException {
         Subject subject = Subject.of(copy);
         if (find(subject).isEmpty() && isNeeded(copy)) {
-            requireRoom(subject, most / 2 - most / 8);
-            ask(subject, DAYS, SPEED);
+            requireFreeSlot(subject, maxRestores / 2 - maxRestores / 8);
+            requestRestore(subject, INTERNAL_RESTORE_DAYS, DEFAULT_SPEED);
         }
     }
 
     /** Requests a restore unless one exists, and returns whether the bytes are readable now. */
-    public boolean prepare(RemoteCopy copy) throws ObjectStoreException {
-        return prepare(Subject.of(copy));
+    public boolean ensureRestored(RemoteCopy copy) throws ObjectStoreException {
+        return ensureRestored(Subject.of(copy));
     }
 
-    public boolean prepare(RemoteObject remote) throws ObjectStoreException {
-        return prepare(Subject.of(remote));
+    public boolean ensureRestored(RemoteObject remote) throws ObjectStoreException {
+        return ensureRestored(Subject.of(remote));
     }
 
     /**
@@ -146,7 +146,7 @@ public final class ArchiveRestores {
         if (!hasArchiveClass(copy.target())) {
             return false;
         }
-        Held held = held(subject);
+        LocatedObject held = locate(subject);
         try (CloudContent _ = held.store().open(held.ref().ref(), ReadRange.of(copy.offset(), 1))) {
             return false;
         } catch (CloudException.Archived _) {
@@ -155,7 +155,7 @@ public final class ArchiveRestores {
             // The actual read reports the error.
             return false;
         } catch (CloudException e) {
-            throw new ObjectStoreException.Unavailable("target " + copy.target() + ": " + e.getMessage(), REFUSED, e)
+            throw new ObjectStoreException.Unavailable("target " + copy.target() + ": " + e.getMessage(), REFUSAL_BACKOFF, e)
                     .inTarget(copy.target());
         }
     }
@@ -166,48 +166,48 @@ public final class ArchiveRestores {
                 .anyMatch(member -> ObjectStat.mayArchive(member.storageClass()));
     }
 
-    private boolean prepare(Subject subject) throws ObjectStoreException {
+    private boolean ensureRestored(Subject subject) throws ObjectStoreException {
         if (find(subject).isEmpty()) {
-            ask(subject, DAYS, SPEED);
+            requestRestore(subject, INTERNAL_RESTORE_DAYS, DEFAULT_SPEED);
         }
         return find(subject).flatMap(ArchiveRestore::end).isPresent();
     }
 
-    public long underWay() {
-        return known().values().stream().filter(restore -> restore.end().isEmpty()).count();
+    public long runningCount() {
+        return cachedRestores().values().stream().filter(restore -> restore.end().isEmpty()).count();
     }
 
     /** Counts the running restores in a target, including those of its pairs. */
-    public long underWay(String target) {
-        return known().values().stream().filter(
+    public long runningCount(String target) {
+        return cachedRestores().values().stream().filter(
                 restore -> restore.end().isEmpty()
                         && TargetRecords.members(restore.subject().target()).contains(target))
                 .count();
     }
 
     /** Returns the number of restores completed since startup. */
-    public long done() {
+    public long completedCount() {
         return done.get();
     }
 
-    public void doneElsewhere() {
+    public void recordCompletionOnOtherNode() {
         done.incrementAndGet();
     }
 
     /** Drops the restore record of a recalled object, unless other objects share its pack. */
-    public void recalled(RemoteCopy copy) {
+    public void onRecalled(RemoteCopy copy) {
         boolean shared = targets.find(copy.target())
                 .filter(target -> target.fingerprint().equals(copy.fingerprint()))
                 .flatMap(target -> PackName.of(target.cloudKey(copy.key()))).filter(PackName::isShared).isPresent();
         if (!shared) {
-            forget(Subject.of(copy));
+            deleteRecord(Subject.of(copy));
         }
     }
 
     /** Deletes a restore record. Failure is harmless, because the record expires eventually. */
-    private void forget(Subject subject) {
-        known.remove(subject);
-        looks.remove(subject);
+    private void deleteRecord(Subject subject) {
+        cache.remove(subject);
+        nextPolls.remove(subject);
         try {
             if (rows.contains(subject.name())) {
                 rows.delete(subject.name());
@@ -218,11 +218,11 @@ public final class ArchiveRestores {
     }
 
     /** Returns the cached restores, reloading them periodically because other nodes add some too. */
-    private synchronized Map<Subject, ArchiveRestore> known() {
+    private synchronized Map<Subject, ArchiveRestore> cachedRestores() {
         long begun = System.nanoTime();
-        if (begun - readAgain >= 0) {
+        if (begun - nextReloadNanos >= 0) {
             Set<Subject> found = new HashSet<>();
-            Map<Subject, ArchiveRestore> before = new HashMap<>(known);
+            Map<Subject, ArchiveRestore> before = new HashMap<>(cache);
             rows.forEach((_, restore) -> {
                 Subject subject = restore.subject();
                 found.add(subject);
@@ -230,88 +230,88 @@ public final class ArchiveRestores {
             });
             // Entries added during the reload are kept.
             before.keySet().removeAll(found);
-            before.forEach(known::remove);
+            before.forEach(cache::remove);
             long now = System.nanoTime();
-            readAgain = now + PART_READING * (now - begun);
+            nextReloadNanos = now + RELOAD_PAUSE_FACTOR * (now - begun);
         }
-        return known;
+        return cache;
     }
 
-    private static Restoration told(ArchiveRestore restore) {
-        return restore.end().<Restoration>map(Restoration.Done::new).orElseGet(Restoration.UnderWay::new);
+    private static Restoration toRestoration(ArchiveRestore restore) {
+        return restore.end().<Restoration>map(Restoration.Done::new).orElseGet(Restoration.InProgress::new);
     }
 
     private Optional<ArchiveRestore> find(Subject subject) {
-        ArchiveRestore cached = known.get(subject);
-        Optional<ArchiveRestore> found = rows.find(subject.name()).filter(restore -> !restore.isOver(clock.instant()));
+        ArchiveRestore cached = cache.get(subject);
+        Optional<ArchiveRestore> found = rows.find(subject.name()).filter(restore -> !restore.isExpired(clock.instant()));
         found.ifPresent(restore -> refresh(subject, cached, restore));
         return found;
     }
 
     /** Caches a read, unless the entry has changed since the read began. */
     private void refresh(Subject subject, @Nullable ArchiveRestore before, ArchiveRestore read) {
-        known.compute(subject, (_, now) -> Objects.equals(now, before) ? read : now);
+        cache.compute(subject, (_, now) -> Objects.equals(now, before) ? read : now);
     }
 
-    private Optional<ArchiveRestore> ask(Subject subject, int days, Speed speed) throws ObjectStoreException {
+    private Optional<ArchiveRestore> requestRestore(Subject subject, int days, Speed speed) throws ObjectStoreException {
         synchronized (lock(subject)) {
             Optional<ArchiveRestore> before = find(subject);
             Instant now = clock.instant();
             if (before.isEmpty()) {
-                requireRoom(subject, most);
+                requireFreeSlot(subject, maxRestores);
                 request(subject, days, speed);
-                keep(new ArchiveRestore(subject, now, days, days, speed, Optional.empty()));
-                lookAside(subject);
+                save(new ArchiveRestore(subject, now, days, days, speed, Optional.empty()));
+                pollAfterRequest(subject);
             } else if (before.get().end().isPresent()) {
                 // Never shorten a restore that other objects in the pack may need, and do not extend one by only a few
                 // hours.
-                if (now.plus(Duration.ofHours(days * NEARLY_A_DAY)).isAfter(before.get().end().get())) {
+                if (now.plus(Duration.ofHours(days * MIN_HOURS_PER_RESTORE_DAY)).isAfter(before.get().end().get())) {
                     request(subject, days, speed);
-                    keep(new ArchiveRestore(subject, now, days, days, speed, before.get().end()));
-                    lookAside(subject);
+                    save(new ArchiveRestore(subject, now, days, days, speed, before.get().end()));
+                    pollAfterRequest(subject);
                 }
             } else if (speed.compareTo(before.get().speed()) > 0) {
-                request(subject, Math.max(days, before.get().asked()), speed);
-                keep(before.get().wanted(days, speed));
+                request(subject, Math.max(days, before.get().requestedDays()), speed);
+                save(before.get().withDaysAndSpeed(days, speed));
             } else if (days > before.get().days()) {
-                keep(before.get().wanted(days, before.get().speed()));
+                save(before.get().withDaysAndSpeed(days, before.get().speed()));
             }
             return before;
         }
     }
 
-    private void requireRoom(Subject subject, int room) throws ObjectStoreException {
-        Map<Subject, ArchiveRestore> all = known();
+    private void requireFreeSlot(Subject subject, int room) throws ObjectStoreException {
+        Map<Subject, ArchiveRestore> all = cachedRestores();
         if (all.size() < room || all.containsKey(subject)) {
             return;
         }
-        if (underWay() >= room) {
+        if (runningCount() >= room) {
             throw new ObjectStoreException.Unavailable(room + " restores are under way; more can be asked for when"
-                    + " some of them are done", LONGEST_REST);
+                    + " some of them are done", MAX_POLL_INTERVAL);
         }
-        if (all.size() >= most) {
+        if (all.size() >= maxRestores) {
             // A completed restore can be evicted, because its target still knows it.
             all.values().stream().filter(restore -> restore.end().isPresent()).findAny()
-                    .ifPresent(restore -> forget(restore.subject()));
+                    .ifPresent(restore -> deleteRecord(restore.subject()));
         }
     }
 
     /** Polls the restores that are due, and returns whether any has completed. */
-    public boolean look() {
+    public boolean pollRestores() {
         Instant now = clock.instant();
-        boolean done = doneAside.getAndSet(false);
-        for (ArchiveRestore restore : known().values()) {
+        boolean done = hasUnreportedCompletion.getAndSet(false);
+        for (ArchiveRestore restore : cachedRestores().values()) {
             Subject subject = restore.subject();
-            if (restore.isOver(now)) {
+            if (restore.isExpired(now)) {
                 synchronized (lock(subject)) {
                     if (find(subject).isEmpty()) {
-                        forget(subject);
+                        deleteRecord(subject);
                     }
                 }
-            } else if (restore.end().isEmpty() && !looks.getOrDefault(subject, Instant.EPOCH).isAfter(now)) {
+            } else if (restore.end().isEmpty() && !nextPolls.getOrDefault(subject, Instant.EPOCH).isAfter(now)) {
                 synchronized (lock(subject)) {
                     try {
-                        done |= look(subject);
+                        done |= pollRestores(subject);
                     } catch (ObjectStoreException _) {
                         // The failure has raised an alarm, and the next poll retries.
                     }
@@ -334,7 +334,7 @@ public final class ArchiveRestores {
                 target.store().expireRestores();
                 alarms.clear(alarm);
             } catch (CloudException e) {
-                nextExpiry = now.plus(LONGEST_REST);
+                nextExpiry = now.plus(MAX_POLL_INTERVAL);
                 // An outage has an alarm of its own.
                 if (!(e instanceof CloudException.Unavailable)) {
                     alarms.raise(alarm, "cannot be deleted, and stay on the bill: " + e.getMessage());
@@ -344,13 +344,13 @@ public final class ArchiveRestores {
     }
 
     /** Polls one restore, and leaves its completion for the next full poll to report. */
-    private void lookAside(Subject subject) throws ObjectStoreException {
-        if (look(subject)) {
-            doneAside.set(true);
+    private void pollAfterRequest(Subject subject) throws ObjectStoreException {
+        if (pollRestores(subject)) {
+            hasUnreportedCompletion.set(true);
         }
     }
 
-    private boolean look(Subject subject) throws ObjectStoreException {
+    private boolean pollRestores(Subject subject) throws ObjectStoreException {
         Optional<ArchiveRestore> found = find(subject);
         if (found.isEmpty()) {
             return false;
@@ -358,23 +358,23 @@ public final class ArchiveRestores {
         ArchiveRestore restore = found.get();
         Instant now = clock.instant();
         Duration rest = Duration.between(restore.begun(), now).dividedBy(4);
-        rest = rest.compareTo(FIRST_LOOK) < 0 ? FIRST_LOOK : rest;
-        looks.put(subject, now.plus(rest.compareTo(LONGEST_REST) > 0 ? LONGEST_REST : rest));
+        rest = rest.compareTo(MIN_POLL_INTERVAL) < 0 ? MIN_POLL_INTERVAL : rest;
+        nextPolls.put(subject, now.plus(rest.compareTo(MAX_POLL_INTERVAL) > 0 ? MAX_POLL_INTERVAL : rest));
         return switch (call(subject, held -> held.store().readable(held.ref()))) {
             case Readable.Always _ -> {
                 done.incrementAndGet();
-                keep(restore.done(now.plus(Duration.ofDays(restore.days()))));
+                save(restore.completedUntil(now.plus(Duration.ofDays(restore.days()))));
                 yield true;
             }
-            case Readable.Until(Instant end) when restore.days() > restore.asked() -> {
+            case Readable.Until(Instant end) when restore.days() > restore.requestedDays() -> {
                 request(subject, restore.days(), restore.speed());
-                keep(new ArchiveRestore(subject, restore.begun(), restore.days(), restore.days(), restore.speed(),
+                save(new ArchiveRestore(subject, restore.begun(), restore.days(), restore.days(), restore.speed(),
                         Optional.of(end)));
-                yield look(subject);
+                yield pollRestores(subject);
             }
             case Readable.Until(Instant end) -> {
                 done.incrementAndGet();
-                keep(restore.done(end));
+                save(restore.completedUntil(end));
                 yield true;
             }
             case Readable.Soon _ -> false;
@@ -387,65 +387,65 @@ public final class ArchiveRestores {
     }
 
     private void request(Subject subject, int days, Speed speed) throws ObjectStoreException {
-        Quickness quickness = new Quickness(subject.target(), speed);
-        if (refused.getOrDefault(quickness, Instant.MIN).isAfter(clock.instant())) {
+        TargetSpeed targetSpeed = new TargetSpeed(subject.target(), speed);
+        if (backoffUntil.getOrDefault(targetSpeed, Instant.MIN).isAfter(clock.instant())) {
             throw new ObjectStoreException.Unavailable("target " + subject.target() + " has just refused a restore",
-                    REFUSED);
+                    REFUSAL_BACKOFF);
         }
         try {
             call(subject, held -> {
                 held.store().restore(held.ref(), days, CloudArchive.Speed.valueOf(speed.name()));
                 return subject;
             });
-            refused.remove(quickness);
+            backoffUntil.remove(targetSpeed);
         } catch (ObjectStoreException.Unavailable e) {
-            refused.put(quickness, clock.instant().plus(REFUSED));
+            backoffUntil.put(targetSpeed, clock.instant().plus(REFUSAL_BACKOFF));
             throw e;
         }
     }
 
     /** A remote object and the store that holds it. */
-    private record Held(CloudStore store, ExactRef ref) {}
+    private record LocatedObject(CloudStore store, ExactRef ref) {}
 
     /** Locates the object. One member of a pair is enough, as after disaster recovery from that member. */
-    private Held held(Subject subject) throws ObjectStoreException {
+    private LocatedObject locate(Subject subject) throws ObjectStoreException {
         return Stream.concat(Stream.of(subject.target()), TargetRecords.members(subject.target()).stream())
                 .flatMap(name -> targets.find(name).stream())
                 .flatMap(target -> target.find(subject.target(), subject.fingerprint(), subject.key(),
                         Generation.Exact.of(subject.version(), subject.etag().orElse(""))).stream()
-                        .map(ref -> new Held(target.store(), ref)))
+                        .map(ref -> new LocatedObject(target.store(), ref)))
                 .findFirst().orElseThrow(() -> new ObjectStoreException.Unavailable("the bytes are in target "
-                        + subject.target() + ", which this node does not have; add it", REFUSED));
+                        + subject.target() + ", which this node does not have; add it", REFUSAL_BACKOFF));
     }
 
     private interface Call<T> {
-        T make(Held held) throws CloudException;
+        T execute(LocatedObject held) throws CloudException;
     }
 
     private <T> T call(Subject subject, Call<T> call) throws ObjectStoreException {
         String name = subject.target();
-        Held held = held(subject);
+        LocatedObject held = locate(subject);
         String alarm = "restores in target " + name;
         try {
-            T answer = call.make(held);
+            T answer = call.execute(held);
             alarms.clear(alarm);
             return answer;
         } catch (CloudException.NotFound | CloudException.PreconditionFailed e) {
-            forget(subject);
+            deleteRecord(subject);
             throw new ObjectStoreException.Damaged("target " + name + ": " + e.getMessage(), e).inTarget(name);
         } catch (CloudException e) {
             alarms.raise(alarm, "fail, and are tried again: " + e.getMessage());
-            throw new ObjectStoreException.Unavailable("target " + name + ": " + e.getMessage(), REFUSED, e)
+            throw new ObjectStoreException.Unavailable("target " + name + ": " + e.getMessage(), REFUSAL_BACKOFF, e)
                     .inTarget(name);
         }
     }
 
-    private void keep(ArchiveRestore restore) throws ObjectStoreException {
+    private void save(ArchiveRestore restore) throws ObjectStoreException {
         rows.put(restore.subject().name(), restore);
-        known.put(restore.subject(), restore);
+        cache.put(restore.subject(), restore);
     }
 
     private Object lock(Subject subject) {
-        return locks[Math.floorMod(subject.hashCode(), LOCKS)];
+        return locks[Math.floorMod(subject.hashCode(), LOCK_STRIPES)];
     }
 }

@@ -10,7 +10,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.audit.AuditReport.Figure;
-import io.spillway.tier.audit.AuditReport.Trouble;
+import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.backup.ClusterFolders;
 
 /** Raises one audit alarm per cause and target, however many objects are affected. */
@@ -18,7 +18,7 @@ final class AuditAlarms {
     private final AlarmBook book;
     private final ClusterId cluster;
     /** The last message of each subject, so that an alarm is raised again only when it changes. */
-    private final Map<String, String> told = new HashMap<>();
+    private final Map<String, String> lastMessages = new HashMap<>();
 
     AuditAlarms(AlarmBook book, ClusterId cluster) {
         this.cluster = cluster;
@@ -26,34 +26,34 @@ final class AuditAlarms {
     }
 
     /** Raises alarms for the current findings, and clears the others. */
-    void tell(String target, List<Trouble> troubles, AuditReport report) {
+    void updateAlarms(String target, List<FaultSummary> troubles, AuditReport report) {
         for (Cause cause : Cause.values()) {
-            tell(switch (cause) {
+            updateAlarms(switch (cause) {
                 case MISSING -> "objects missing in target ";
                 case ALTERED -> "objects altered in target ";
                 case ARCHIVED -> "objects archived in target ";
             } + target, troubles.stream().filter(trouble -> trouble.cause() == cause).findFirst()
                     .map(trouble -> message(trouble, target)));
         }
-        tell("objects moved anew to target " + target, counted(report, Figure.MOVED_ANEW,
+        updateAlarms("objects moved anew to target " + target, formatIfNonZero(report, Figure.MOVED_ANEW,
                 "missing or altered there: %s. The bytes are still here too, so they move again. The first is"
                         + " %s. Find out who changes the target"));
-        tell("objects repaired in target " + target, counted(report, Figure.REPAIRED,
+        updateAlarms("objects repaired in target " + target, formatIfNonZero(report, Figure.REPAIRED,
                 "missing or altered in one target of their pair: %s. They were repaired from the other. The"
                         + " first is %s. Find out who changes the target"));
-        tell("objects locked in target " + target, counted(report, Figure.LOCKED,
+        updateAlarms("objects locked in target " + target, formatIfNonZero(report, Figure.LOCKED,
                 "the target keeps %s locked for longer than tier.erase-within, such as %s. What you delete of them stays"
                         + " there, and you pay for it. Lift the locks, or raise tier.erase-within; then run: spillway target audit "
                         + target));
-        tell("objects of nobody in target " + target, counted(report, Figure.UNOWNED,
+        updateAlarms("objects of nobody in target " + target, formatIfNonZero(report, Figure.UNOWNED,
                 "nothing here refers to %s that Spillway once wrote, such as %s. They may be the only copy of data"
                         + " that a restore or a failover left behind, so Spillway keeps them. "
-                        + howToRead(target, report)));
-        tell("objects of others in target " + target, counted(report, Figure.FOREIGN,
+                        + orphanAdvice(target, report)));
+        updateAlarms("objects of others in target " + target, formatIfNonZero(report, Figure.FOREIGN,
                 "another program has put %s there, such as %s. Spillway leaves them alone; give it a prefix of its own"));
     }
 
-    private String howToRead(String target, AuditReport report) {
+    private String orphanAdvice(String target, AuditReport report) {
         return Optional.ofNullable(report.examples().get(Figure.UNOWNED)).map(CloudKey::new).flatMap(ClusterFolders::of)
                 .filter(writer -> !writer.equals(cluster))
                 .map(former -> "To read the former owner's buckets: spillway backup restore --from " + target
@@ -66,22 +66,22 @@ final class AuditAlarms {
      *
      * @param why the cause; empty if the audit can continue
      */
-    void stopped(String target, Optional<String> why) {
-        tell("audit of target " + target, why.map(reason -> "cannot finish: " + reason
+    void reportBlocked(String target, Optional<String> why) {
+        updateAlarms("audit of target " + target, why.map(reason -> "cannot finish: " + reason
                 + ". It is retried automatically; until then, missing or altered objects there go undetected"));
     }
 
     /** Raises or clears the alarm for a request budget that is too small for the target. */
     void reportShortfall(String target, Optional<Long> neededRequests) {
-        tell("audit budget of target " + target, neededRequests.map(needed -> "the budget does not pay for a complete"
+        updateAlarms("audit budget of target " + target, neededRequests.map(needed -> "the budget does not pay for a complete"
                 + " listing each week, so missing objects are found late. Raise tier.audit-requests to at least "
                 + needed));
     }
 
-    private static String message(Trouble trouble, String target) {
+    private static String message(FaultSummary trouble, String target) {
         String needed = "%s hold%s bytes of %s of yours; spillway object lost names those that are nowhere else"
                 .formatted(trouble.objects() == 1 ? "It" : "They", trouble.objects() == 1 ? "s" : "",
-                        count(trouble.versions(), "object"));
+                        formatCount(trouble.versions(), "object"));
         String message = switch (trouble.cause()) {
             case MISSING ->
                 "%s gone from there, such as %s. %s. Put back what you can, then run: spillway target audit %s";
@@ -91,27 +91,27 @@ final class AuditAlarms {
                 "%s in an archive class, such as %s, and cannot be read. %s. Restore them there, remove the rule that moved"
                         + " them, then run: spillway target audit %s";
         };
-        return message.formatted(count(trouble.objects(), "remote object") + (trouble.objects() == 1 ? " is" : " are"),
+        return message.formatted(formatCount(trouble.objects(), "remote object") + (trouble.objects() == 1 ? " is" : " are"),
                 trouble.example(), needed, target)
                 + trouble.remedy().map(remedy -> ". At least one is not lost yet: " + remedy).orElse("");
     }
 
-    private static Optional<String> counted(AuditReport report, Figure figure, String message) {
+    private static Optional<String> formatIfNonZero(AuditReport report, Figure figure, String message) {
         long number = report.count(figure);
         return number == 0
                 ? Optional.empty()
-                : Optional.of(message.formatted(count(number, "object"), report.examples().get(figure)));
+                : Optional.of(message.formatted(formatCount(number, "object"), report.examples().get(figure)));
     }
 
-    private static String count(long number, String thing) {
+    private static String formatCount(long number, String thing) {
         return "%,d %s%s".formatted(number, thing, number == 1 ? "" : "s");
     }
 
-    private synchronized void tell(String subject, Optional<String> message) {
+    private synchronized void updateAlarms(String subject, Optional<String> message) {
         if (message.isEmpty()) {
-            told.remove(subject);
+            lastMessages.remove(subject);
             book.clear(subject);
-        } else if (!message.get().equals(told.put(subject, message.get()))) {
+        } else if (!message.get().equals(lastMessages.put(subject, message.get()))) {
             book.raise(subject, message.get());
         }
     }

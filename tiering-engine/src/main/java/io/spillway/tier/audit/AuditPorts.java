@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectReader;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Garbage;
 import io.spillway.cluster.api.transition.LocalChunks;
@@ -28,12 +28,12 @@ import io.spillway.tier.target.Targets;
  *
  * @param reader reads objects within their targets' rate limits
  * @param scratch a folder for temporary files
- * @param texts stores the audits' progress
- * @param ourTurn whether this node is the leader
+ * @param stateStore stores the audits' progress
+ * @param isLeader whether this node is the leader
  */
 public record AuditPorts(RemoteObjects objects, Candidates candidates, Transitions transitions, Garbage garbage,
         Metachunks metachunks, ObjectReader reader, LocalChunks chunks, IntentJournal journal, Targets targets,
         TargetCircuitBreaker breaker, AlarmBook alarms,
         ArchiveRestores restores, TargetWatch watch,
-        ClusterId cluster, Path scratch, KeptTexts texts, BooleanSupplier ourTurn, InstantSource time,
+        ClusterId cluster, Path scratch, StateStore stateStore, BooleanSupplier isLeader, InstantSource time,
         RandomGenerator random, ProtectionQueue queue, BackupCheck backups) {}

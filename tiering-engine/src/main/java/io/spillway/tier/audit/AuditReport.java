@@ -17,7 +17,7 @@ import io.spillway.cluster.api.transition.RemoteObjects.Cause;
  * @param troubles the current faults in referenced remote objects
  */
 public record AuditReport(String target, boolean over, Optional<Instant> began, Optional<Instant> ended,
-        Optional<String> waits, Map<Figure, Long> figures, Map<Figure, String> examples, List<Trouble> troubles) {
+        Optional<String> waits, Map<Figure, Long> figures, Map<Figure, String> examples, List<FaultSummary> troubles) {
     /** Lists the counters of an audit. */
     public enum Figure {
         /** Calls to the target. */
@@ -47,22 +47,22 @@ public record AuditReport(String target, boolean over, Optional<Instant> began, 
      * @param example the key of the first one
      * @param remedy how to undelete one of them
      */
-    public record Trouble(Cause cause, long objects, long versions, String example, Optional<String> remedy) {
-        public Trouble(Cause cause, long objects, long versions, String example) {
+    public record FaultSummary(Cause cause, long objects, long versions, String example, Optional<String> remedy) {
+        public FaultSummary(Cause cause, long objects, long versions, String example) {
             this(cause, objects, versions, example, Optional.empty());
         }
 
-        Trouble withRemedy(Optional<String> found) {
-            return new Trouble(cause, objects, versions, example, found);
+        FaultSummary withRemedy(Optional<String> found) {
+            return new FaultSummary(cause, objects, versions, example, found);
         }
 
-        Trouble plus(Trouble other) {
-            return new Trouble(cause, objects + other.objects, versions + other.versions, example,
+        FaultSummary plus(FaultSummary other) {
+            return new FaultSummary(cause, objects + other.objects, versions + other.versions, example,
                     remedy.or(other::remedy));
         }
     }
 
-    AuditReport waiting(String why) {
+    AuditReport withWaitReason(String why) {
         return new AuditReport(target, over, began, ended, Optional.of(why), figures, examples, troubles);
     }
 

@@ -14,7 +14,7 @@ public record AuditSettings(Duration every, long requests, long bytes, Duration 
     /** The default budget costs about a dollar a month at S3's prices. */
     public static final AuditSettings DEFAULT = new AuditSettings(Duration.ofDays(30), 100_000, 10L << 30);
     /** With fewer requests, an audit would make no progress. */
-    private static final long LEAST_REQUESTS = 10;
+    private static final long MIN_REQUESTS = 10;
 
     /** Uses the default erasure deadline. */
     public AuditSettings(Duration every, long requests, long bytes) {
@@ -25,9 +25,9 @@ public record AuditSettings(Duration every, long requests, long bytes, Duration 
         if (!every.isPositive()) {
             throw new IllegalArgumentException("tier.audit-every is zero; write a duration such as 30d");
         }
-        if (requests < LEAST_REQUESTS || bytes < 0) {
+        if (requests < MIN_REQUESTS || bytes < 0) {
             throw new IllegalArgumentException("tier.audit-requests is " + requests + "; choose at least "
-                    + LEAST_REQUESTS);
+                    + MIN_REQUESTS);
         }
     }
 }

@@ -17,42 +17,42 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.tier.audit.AuditReport.Figure;
-import io.spillway.tier.audit.AuditReport.Trouble;
+import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.target.Target;
 
 /** The persistent progress of one target's audit. It is thread-safe. */
 final class AuditState {
     private static final String BEGAN = "began";
     private static final String ENDED = "ended";
-    private static final String REACHED = "reached";
-    private static final String LOOK = "look";
-    private static final String LOOKED = "looked";
+    private static final String CURSOR_KEY = "reached";
+    private static final String LISTING_ONLY_KEY = "look";
+    private static final String LISTING_ENDED_KEY = "looked";
     /** When the current listing began; absent if it skipped a bucket. */
     private static final String LISTING = "listing";
     /** When the last complete listing began. */
     private static final String COMPARED = "compared";
     /** Prefixes a figure's value at the start of the last listing-only pass. */
-    private static final String BEFORE = "before ";
-    private static final String DOUBTFUL = "doubtful ";
-    private static final String EXAMPLE = "example ";
+    private static final String BASELINE_PREFIX = "before ";
+    private static final String SUSPECT_PREFIX = "doubtful ";
+    private static final String EXAMPLE_PREFIX = "example ";
     private static final String UNDELETE = "undelete";
 
     /** The figures that each listing counts from zero. */
-    private static final Set<Figure> LISTED = EnumSet.of(Figure.OBJECTS, Figure.BYTES, Figure.UNOWNED,
+    private static final Set<Figure> LISTING_FIGURES = EnumSet.of(Figure.OBJECTS, Figure.BYTES, Figure.UNOWNED,
             Figure.UNOWNED_BYTES, Figure.FOREIGN, Figure.FOREIGN_BYTES);
 
     private final String target;
     private final String fingerprint;
     private final Map<String, String> values = new TreeMap<>();
-    private Optional<String> waits = Optional.empty();
-    private List<Trouble> troubles = List.of();
+    private Optional<String> waitReason = Optional.empty();
+    private List<FaultSummary> faults = List.of();
     private boolean requested;
 
     /**
      * Loads the saved state.
      *
      * @param fingerprint the target's fingerprint; state of another target with the same name is ignored
-     * @param texts the rows that {@link #texts} returned
+     * @param texts the rows that {@link #toRows} returned
      */
     AuditState(String target, String fingerprint, Collection<String> texts) {
         this.target = target;
@@ -63,7 +63,7 @@ final class AuditState {
                 .forEach(line -> values.put(line[0], line[1]));
     }
 
-    boolean isOf(Target now) {
+    boolean belongsTo(Target now) {
         return now.name().equals(target) && now.fingerprint().equals(fingerprint);
     }
 
@@ -71,30 +71,30 @@ final class AuditState {
      * Encodes the state as one row of figures and one row per suspect container, since a lost target may have very
      * many.
      */
-    synchronized Map<String, String> texts() {
+    synchronized Map<String, String> toRows() {
         Map<String, String> texts = new TreeMap<>();
         values.forEach((name, value) -> texts.merge(
-                name.startsWith(DOUBTFUL) ? name.substring(DOUBTFUL.length()) : "figures",
+                name.startsWith(SUSPECT_PREFIX) ? name.substring(SUSPECT_PREFIX.length()) : "figures",
                 fingerprint + "\t" + name + "\t" + value, (lines, line) -> lines + "\n" + line));
         return texts;
     }
 
     /** Begins a new audit. Suspect containers stay suspect until they are verified. */
     synchronized void begin(Instant now) {
-        values.keySet().removeIf(name -> !name.startsWith(DOUBTFUL) && !name.equals(ENDED) && !name.equals(COMPARED));
-        values.put(REACHED, "");
+        values.keySet().removeIf(name -> !name.startsWith(SUSPECT_PREFIX) && !name.equals(ENDED) && !name.equals(COMPARED));
+        values.put(CURSOR_KEY, "");
         values.put(LISTING, now.toString());
-        renew(now);
+        renewBudget(now);
     }
 
     /** Begins a listing-only pass, which uses the last audit's budget and makes no routine verifications. */
-    synchronized void look(Instant now) {
-        LISTED.forEach(this::forget);
-        values.put(REACHED, "");
+    synchronized void beginListingOnly(Instant now) {
+        LISTING_FIGURES.forEach(this::resetFigure);
+        values.put(CURSOR_KEY, "");
         values.put(LISTING, now.toString());
-        values.put(LOOK, "");
+        values.put(LISTING_ONLY_KEY, "");
         Stream.of(Figure.REQUESTS, Figure.BYTES_READ)
-                .forEach(figure -> values.put(BEFORE + name(figure), Long.toString(count(figure))));
+                .forEach(figure -> values.put(BASELINE_PREFIX + name(figure), Long.toString(count(figure))));
     }
 
     /** Returns when the listing under way began; empty if it has had to leave out a bucket. */
@@ -103,21 +103,21 @@ final class AuditState {
     }
 
     /** Returns the requests or bytes that the last listing-only pass used; 0 if an audit followed it. */
-    synchronized long ofLook(Figure figure) {
-        String before = values.get(BEFORE + name(figure));
+    synchronized long spentByLastListing(Figure figure) {
+        String before = values.get(BASELINE_PREFIX + name(figure));
         return before == null ? 0 : count(figure) - Long.parseLong(before);
     }
 
-    synchronized boolean isLook() {
-        return values.containsKey(LOOK);
+    synchronized boolean isListingOnly() {
+        return values.containsKey(LISTING_ONLY_KEY);
     }
 
     /** Gives an audit that is not over a new budget. */
-    synchronized void renew(Instant now) {
+    synchronized void renewBudget(Instant now) {
         values.put(BEGAN, now.toString());
         values.remove(name(Figure.REQUESTS));
         values.remove(name(Figure.BYTES_READ));
-        waits = Optional.empty();
+        waitReason = Optional.empty();
     }
 
     /** An operator has asked for the audit that is under way. After a restart it continues as a scheduled one. */
@@ -131,37 +131,37 @@ final class AuditState {
 
     synchronized void end(Instant now) {
         requested = false;
-        values.remove(REACHED);
+        values.remove(CURSOR_KEY);
         Optional.ofNullable(values.remove(LISTING)).ifPresent(began -> values.put(COMPARED, began));
-        values.put(isLook() ? LOOKED : ENDED, now.toString());
-        waits = Optional.empty();
+        values.put(isListingOnly() ? LISTING_ENDED_KEY : ENDED, now.toString());
+        waitReason = Optional.empty();
     }
 
-    synchronized void waits(String why) {
-        waits = Optional.of(why);
+    synchronized void setWaitReason(String why) {
+        waitReason = Optional.of(why);
     }
 
-    synchronized void continues() {
-        waits = Optional.empty();
+    synchronized void clearWaitReason() {
+        waitReason = Optional.empty();
     }
 
-    synchronized boolean isOver() {
-        return !values.containsKey(REACHED);
+    synchronized boolean isFinished() {
+        return !values.containsKey(CURSOR_KEY);
     }
 
     /** Returns when the last full listing of the target ended. */
-    synchronized Optional<Instant> listed() {
-        return Stream.of(ENDED, LOOKED).flatMap(name -> Stream.ofNullable(values.get(name))).map(Instant::parse)
+    synchronized Optional<Instant> lastListedAt() {
+        return Stream.of(ENDED, LISTING_ENDED_KEY).flatMap(name -> Stream.ofNullable(values.get(name))).map(Instant::parse)
                 .max(Comparator.naturalOrder());
     }
 
     /** A bucket cannot be read, so this listing says nothing of its objects. */
-    synchronized void leavesOut() {
+    synchronized void markListingIncomplete() {
         values.remove(LISTING);
     }
 
     /** Returns when the last complete comparison of the metadata with a listing began. */
-    synchronized Optional<Instant> compared() {
+    synchronized Optional<Instant> lastComparedAt() {
         return Optional.ofNullable(values.get(COMPARED)).map(Instant::parse);
     }
 
@@ -170,12 +170,12 @@ final class AuditState {
     }
 
     /** Returns the key after which the audit resumes; empty at the start. */
-    synchronized String reached() {
-        return values.getOrDefault(REACHED, "");
+    synchronized String cursor() {
+        return values.getOrDefault(CURSOR_KEY, "");
     }
 
-    synchronized void reached(String key) {
-        values.put(REACHED, key);
+    synchronized void setCursor(String key) {
+        values.put(CURSOR_KEY, key);
     }
 
     synchronized long count(Figure figure) {
@@ -186,15 +186,15 @@ final class AuditState {
         values.put(name(figure), Long.toString(count(figure) + more));
     }
 
-    synchronized void forget(Figure figure) {
+    synchronized void resetFigure(Figure figure) {
         values.remove(name(figure));
-        values.remove(EXAMPLE + name(figure));
+        values.remove(EXAMPLE_PREFIX + name(figure));
     }
 
     /** Increments a figure, and keeps the first key as its example. */
     synchronized void add(Figure figure, String key) {
         add(figure, 1);
-        values.putIfAbsent(EXAMPLE + name(figure), key);
+        values.putIfAbsent(EXAMPLE_PREFIX + name(figure), key);
     }
 
     private static String name(Figure figure) {
@@ -202,29 +202,29 @@ final class AuditState {
     }
 
     /** Records that a container refers to a remote object that failed verification. */
-    synchronized void doubt(ContainerRef container) {
-        values.put(DOUBTFUL + container, "");
+    synchronized void markSuspect(ContainerRef container) {
+        values.put(SUSPECT_PREFIX + container, "");
     }
 
-    synchronized void trust(ContainerRef container) {
-        values.remove(DOUBTFUL + container);
+    synchronized void clearSuspect(ContainerRef container) {
+        values.remove(SUSPECT_PREFIX + container);
     }
 
-    synchronized Set<ContainerRef> doubtful() {
+    synchronized Set<ContainerRef> suspectContainers() {
         Set<ContainerRef> containers = new HashSet<>();
-        values.keySet().stream().filter(name -> name.startsWith(DOUBTFUL))
-                .forEach(name -> containers.add(new ContainerRef(name.substring(DOUBTFUL.length()))));
+        values.keySet().stream().filter(name -> name.startsWith(SUSPECT_PREFIX))
+                .forEach(name -> containers.add(new ContainerRef(name.substring(SUSPECT_PREFIX.length()))));
         return containers;
     }
 
     /** Keeps the advice for missing packs, so that their alarm has it between audits and after a restart. */
-    synchronized void noteRemedy(List<Trouble> found) {
+    synchronized void noteRemedy(List<FaultSummary> found) {
         values.remove(UNDELETE);
         found.forEach(trouble -> trouble.remedy().ifPresent(remedy -> values.put(UNDELETE, remedy)));
     }
 
-    synchronized void troubles(List<Trouble> now) {
-        troubles = now.stream()
+    synchronized void setFaults(List<FaultSummary> now) {
+        faults = now.stream()
                 .map(trouble -> trouble.cause() == Cause.MISSING
                         ? trouble.withRemedy(Optional.ofNullable(values.get(UNDELETE)))
                         : trouble)
@@ -237,10 +237,10 @@ final class AuditState {
         Map<Figure, String> examples = new EnumMap<>(Figure.class);
         Stream.of(Figure.values()).forEach(figure -> {
             figures.put(figure, count(figure));
-            Optional.ofNullable(values.get(EXAMPLE + name(figure))).ifPresent(key -> examples.put(figure, key));
+            Optional.ofNullable(values.get(EXAMPLE_PREFIX + name(figure))).ifPresent(key -> examples.put(figure, key));
         });
-        return new AuditReport(target, isOver() && !asked, began(),
+        return new AuditReport(target, isFinished() && !asked, began(),
                 Optional.ofNullable(values.get(ENDED)).map(Instant::parse),
-                waits, figures, examples, troubles);
+                waitReason, figures, examples, faults);
     }
 }

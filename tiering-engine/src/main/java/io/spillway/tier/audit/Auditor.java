@@ -17,17 +17,17 @@ import java.util.function.BooleanSupplier;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.job.JobOrder;
+import io.spillway.cluster.api.job.RecurringJobSettings;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.tier.audit.AuditReport.Figure;
-import io.spillway.tier.audit.AuditReport.Trouble;
+import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.backup.BackupCheck;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.UndeleteLookup;
@@ -37,16 +37,16 @@ import org.slf4j.LoggerFactory;
 /** Audits targets one at a time, on schedule or on request, and raises an alarm for each kind of fault. */
 public final class Auditor {
     /** How often to check for due or interrupted audits. */
-    static final Duration LOOK = Duration.ofMinutes(10);
-    private static final int ROWS = 500;
-    private static final String NAME = "audit/";
+    static final Duration POLL_INTERVAL = Duration.ofMinutes(10);
+    private static final int PAGE_SIZE = 500;
+    private static final String KEY_PREFIX = "audit/";
     private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
 
     private final AuditPorts ports;
     private final AuditSettings settings;
     private final Duration longestUpload;
     private final Map<String, AuditState> states = new ConcurrentHashMap<>();
-    private final Set<String> asked = ConcurrentHashMap.newKeySet();
+    private final Set<String> requestedTargets = ConcurrentHashMap.newKeySet();
     private final AuditJobs jobs;
     private final AuditAlarms alarms;
     private final ReadFindings reads;
@@ -54,7 +54,7 @@ public final class Auditor {
     /** Targets whose last audit met a fault. */
     private final Set<String> stopped = new HashSet<>();
     /** Targets whose stored findings have raised their alarms. */
-    private final Set<String> told = ConcurrentHashMap.newKeySet();
+    private final Set<String> reportedTargets = ConcurrentHashMap.newKeySet();
 
     public Auditor(AuditPorts ports, AuditSettings settings, Duration longestUpload) {
         this.ports = ports;
@@ -74,14 +74,14 @@ public final class Auditor {
      *
      * @return its status; empty if the target does not exist
      */
-    public Optional<AuditReport> ask(String target) throws ObjectStoreException {
+    public Optional<AuditReport> requestAudit(String target) throws ObjectStoreException {
         // Each target of a pair has an audit of its own.
         Optional<Target> found = ports.targets().find(target).filter(one -> one.pair().isEmpty());
         if (found.isPresent()) {
             AuditState state = state(found.get());
             // A running listing-only pass finishes first, because it has no verification plan that an audit could
             // continue.
-            if (asked.add(target) && (state.isOver() || !state.isLook())) {
+            if (requestedTargets.add(target) && (state.isFinished() || !state.isListingOnly())) {
                 begin(state);
             }
             jobs.wake(AuditJobs.id(target));
@@ -91,8 +91,8 @@ public final class Auditor {
     }
 
     /** Starts a listing of each target whose packs are in doubt. */
-    public void wakeDoubted() {
-        ports.targets().names().stream().filter(name -> ports.backups().packsDoubtedSince(name).isPresent())
+    public void wakeSuspectTargets() {
+        ports.targets().names().stream().filter(name -> ports.backups().packsSuspectSince(name).isPresent())
                 .forEach(name -> jobs.wake(AuditJobs.id(name)));
     }
 
@@ -123,9 +123,9 @@ public final class Auditor {
         if (marked.isEmpty()) {
             return;
         }
-        boolean isNew = marked.stream().anyMatch(bucket -> ports.texts().find(texts(target) + bucket).isEmpty());
-        marked.forEach(state::doubt);
-        keep(target, state);
+        boolean isNew = marked.stream().anyMatch(bucket -> ports.stateStore().find(keyPrefix(target) + bucket).isEmpty());
+        marked.forEach(state::markSuspect);
+        saveState(target, state);
         for (ContainerRef bucket : marked) {
             reads.removeMarker(target.name(), bucket);
         }
@@ -135,20 +135,20 @@ public final class Auditor {
     }
 
     private boolean isPaused(String target) {
-        return JobOrder.of(ports.texts(), AuditJobs.id(target)).isPaused();
+        return RecurringJobSettings.of(ports.stateStore(), AuditJobs.id(target)).isPaused();
     }
 
     private void begin(AuditState state) {
-        if (state.isOver() || state.isLook()) {
+        if (state.isFinished() || state.isListingOnly()) {
             state.begin(ports.time().instant());
         } else {
-            state.renew(ports.time().instant());
+            state.renewBudget(ports.time().instant());
         }
     }
 
     /** Returns the audit's status. A requested audit counts as unfinished even before it starts. */
     private AuditReport report(AuditState state, String target) {
-        AuditReport report = state.report(asked.contains(target));
+        AuditReport report = state.report(requestedTargets.contains(target));
         Optional<BackupCheck.Verdict> backups = ports.targets().find(target).map(ports.backups()::verdict)
                 .filter(verdict -> !verdict.damaged().isEmpty());
         if (report.over() && backups.isPresent()) {
@@ -156,7 +156,7 @@ public final class Auditor {
         }
         return report.over() || !isPaused(target)
                 ? report
-                : report.waiting("it is paused; spillway job resume continues it");
+                : report.withWaitReason("it is paused; spillway job resume continues it");
     }
 
     /** Returns the audit status of every target, ordered by name. */
@@ -177,12 +177,12 @@ public final class Auditor {
      *
      * @return when that listing began; empty if the object is newer, or its last verification failed
      */
-    public Optional<Instant> listed(Held held) {
+    public Optional<Instant> lastListedAt(Held held) {
         List<Instant> listings = new ArrayList<>();
         for (String name : TargetRecords.members(held.object().target())) {
             Optional<Instant> listing = ports.targets().find(name)
-                    .filter(target -> target.own(held.object()).filter(target::canRead).isPresent())
-                    .flatMap(target -> state(target).compared()).filter(held.first().at()::isBefore);
+                    .filter(target -> target.resolve(held.object()).filter(target::canDecrypt).isPresent())
+                    .flatMap(target -> state(target).lastComparedAt()).filter(held.first().at()::isBefore);
             if (listing.isEmpty() || held.proof().doubt().isPresent()) {
                 return Optional.empty();
             }
@@ -192,37 +192,37 @@ public final class Auditor {
     }
 
     /** When the last complete comparison of a target's listing with the metadata began. */
-    public Optional<Instant> compared(String target) {
-        return ports.targets().find(target).flatMap(found -> state(found).compared());
+    public Optional<Instant> lastComparedAt(String target) {
+        return ports.targets().find(target).flatMap(found -> state(found).lastComparedAt());
     }
 
     /** The containers in which a target's last audit could not read everything, by its stored state. */
-    public static Set<ContainerRef> doubtful(KeptTexts texts, TargetRecord target) {
+    public static Set<ContainerRef> suspectContainers(StateStore texts, TargetRecord target) {
         return Set.copyOf(
-                new AuditState(target.name(), target.fingerprint(), texts.all(NAME + target.name() + "/").values())
-                        .doubtful());
+                new AuditState(target.name(), target.fingerprint(), texts.list(KEY_PREFIX + target.name() + "/").values())
+                        .suspectContainers());
     }
 
     /**
      * Runs the due and requested audits in this thread. To spare startup, the first call only reports stored findings.
      */
-    public void look() throws ObjectStoreException, InterruptedException {
+    public void runDueAudits() throws ObjectStoreException, InterruptedException {
         for (String name : ports.targets().names()) {
-            look(name, () -> isPaused(name));
+            runDueAudits(name, () -> isPaused(name));
         }
     }
 
-    synchronized void look(String name, BooleanSupplier stopped) throws ObjectStoreException, InterruptedException {
+    synchronized void runDueAudits(String name, BooleanSupplier stopped) throws ObjectStoreException, InterruptedException {
         Optional<Target> target = ports.targets().find(name);
         if (target.isPresent()) {
-            look(target.get(), state(target.get()), stopped);
+            runDueAudits(target.get(), state(target.get()), stopped);
         }
     }
 
     /** Brings the alarms up to date where no pass does: after a start or a change of leader, and while an audit is paused. */
-    public void tellFindings() throws ObjectStoreException {
+    public void reportFindings() throws ObjectStoreException {
         for (String name : ports.targets().names()) {
-            Optional<Target> target = ports.targets().find(name).filter(_ -> !told.contains(name) || isPaused(name));
+            Optional<Target> target = ports.targets().find(name).filter(_ -> !reportedTargets.contains(name) || isPaused(name));
             if (target.isPresent()) {
                 refreshAlarms(target.get());
             }
@@ -231,70 +231,70 @@ public final class Auditor {
 
     private void refreshAlarms(Target target) throws ObjectStoreException {
         AuditState state = state(target);
-        state.troubles(troubles(target.name(), state, Optional.empty()));
-        tell(target.name(), state);
+        state.setFaults(collectFaults(target.name(), state, Optional.empty()));
+        updateAlarms(target.name(), state);
     }
 
-    private void tell(String target, AuditState state) {
+    private void updateAlarms(String target, AuditState state) {
         AuditReport report = report(state, target);
-        alarms.tell(target, report.troubles(), report);
-        alarms.reportShortfall(target, new Budget(settings, state).shortfall());
-        told.add(target);
+        alarms.updateAlarms(target, report.troubles(), report);
+        alarms.reportShortfall(target, new AuditBudget(settings, state).shortfall());
+        reportedTargets.add(target);
     }
 
-    private void look(Target target, AuditState state, BooleanSupplier stopped)
+    private void runDueAudits(Target target, AuditState state, BooleanSupplier stopped)
             throws ObjectStoreException, InterruptedException {
         adoptCorruptReads(target, state);
-        if (asked.contains(target.name()) && state.isOver()) {
+        if (requestedTargets.contains(target.name()) && state.isFinished()) {
             begin(state);
         }
-        boolean wanted = asked.remove(target.name()) && !state.isOver();
+        boolean wanted = requestedTargets.remove(target.name()) && !state.isFinished();
         if (wanted) {
             state.request();
             // The operator may have just repaired the target.
             ports.breaker().retry(target.name());
         }
-        boolean packsDoubted = ports.backups().packsDoubtedSince(target.name()).isPresent();
-        boolean audits = wanted || (told.contains(target.name()) || packsDoubted) && isDue(state, packsDoubted);
-        Set<ContainerRef> doubted = state.doubtful();
+        boolean packsDoubted = ports.backups().packsSuspectSince(target.name()).isPresent();
+        boolean audits = wanted || (reportedTargets.contains(target.name()) || packsDoubted) && isDue(state, packsDoubted);
+        Set<ContainerRef> doubted = state.suspectContainers();
         Instant listingBegan = state.listingBegan().orElse(Instant.MAX);
         Optional<String> waits = audits ? audit(target, state, stopped) : Optional.empty();
         boolean reached = audits && ports.breaker().admits(target);
-        List<Trouble> troubles = troubles(target.name(), state,
+        List<FaultSummary> troubles = collectFaults(target.name(), state,
                 reached ? Optional.of(new UndeleteLookup(ports.targets())) : Optional.empty());
         if (reached) {
             state.noteRemedy(troubles);
         }
-        state.troubles(troubles);
+        state.setFaults(troubles);
         if (audits) {
-            if (waits.isEmpty() && !doubted.equals(state.doubtful())) {
-                keep(target, state);
+            if (waits.isEmpty() && !doubted.equals(state.suspectContainers())) {
+                saveState(target, state);
                 ports.backups().publishFindings(target);
             }
             // Finish only after the faults are set, because waiting callers read them at once.
             if (waits.isPresent()) {
-                state.waits(waits.get());
+                state.setWaitReason(waits.get());
             } else {
                 if (packsDoubted) {
                     ports.backups().notePacksListed(target.name(), listingBegan);
                 }
                 state.end(ports.time().instant());
-                ports.watch().audited(target.name());
+                ports.watch().onAudited(target.name());
             }
-            keep(target, state);
+            saveState(target, state);
         }
-        tell(target.name(), state);
+        updateAlarms(target.name(), state);
     }
 
     /** Returns the current faults of referenced remote objects by cause, and clears containers that have none. */
-    private List<Trouble> troubles(String target, AuditState state, Optional<UndeleteLookup> undelete)
+    private List<FaultSummary> collectFaults(String target, AuditState state, Optional<UndeleteLookup> undelete)
             throws ObjectStoreException {
-        Map<Cause, Trouble> troubles = new EnumMap<>(Cause.class);
-        reads.markedBuckets(target).forEach(state::doubt);
-        for (ContainerRef container : state.doubtful()) {
+        Map<Cause, FaultSummary> troubles = new EnumMap<>(Cause.class);
+        reads.markedBuckets(target).forEach(state::markSuspect);
+        for (ContainerRef container : state.suspectContainers()) {
             try {
-                if (ports.candidates().container(container).isEmpty() || !add(target, container, troubles, undelete)) {
-                    state.trust(container);
+                if (ports.candidates().container(container).isEmpty() || !addFaults(target, container, troubles, undelete)) {
+                    state.clearSuspect(container);
                 }
             } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                 LOG.warn("what bucket {} misses in target {} cannot be determined now: {}", container, target,
@@ -304,23 +304,23 @@ public final class Auditor {
         return List.copyOf(troubles.values());
     }
 
-    private boolean add(String target, ContainerRef container, Map<Cause, Trouble> troubles,
+    private boolean addFaults(String target, ContainerRef container, Map<Cause, FaultSummary> troubles,
             Optional<UndeleteLookup> undelete)
             throws ObjectStoreException {
         boolean any = false;
-        List<Held> page = ports.objects().doubtful(container, 0, ROWS);
+        List<Held> page = ports.objects().listFailedVerification(container, 0, PAGE_SIZE);
         while (!page.isEmpty()) {
             for (Held held : page) {
                 if (held.versions() > 0 && TargetRecords.members(held.object().target()).contains(target)) {
                     Cause cause = held.proof().doubt().orElseThrow().cause();
                     Optional<String> remedy = undelete.filter(_ -> cause == Cause.MISSING)
                             .flatMap(lookup -> lookup.find(held.object()));
-                    troubles.merge(cause, new Trouble(cause, 1, held.versions(), held.object().key(), remedy),
-                            Trouble::plus);
+                    troubles.merge(cause, new FaultSummary(cause, 1, held.versions(), held.object().key(), remedy),
+                            FaultSummary::plus);
                     any = true;
                 }
             }
-            page = ports.objects().doubtful(container, page.getLast().id(), ROWS);
+            page = ports.objects().listFailedVerification(container, page.getLast().id(), PAGE_SIZE);
         }
         return any;
     }
@@ -330,23 +330,23 @@ public final class Auditor {
         boolean renewed = state.began().filter(began -> began.plus(settings.every()).isAfter(now)).isEmpty();
         if (renewed) {
             begin(state);
-        } else if (state.isOver() && (packsDoubted || isListingDue(state, now))) {
-            state.look(now);
+        } else if (state.isFinished() && (packsDoubted || isListingDue(state, now))) {
+            state.beginListingOnly(now);
         }
-        return !state.isOver() && state.count(Figure.REQUESTS) < settings.requests();
+        return !state.isFinished() && state.count(Figure.REQUESTS) < settings.requests();
     }
 
     /** Listings follow each other as closely as their part of the budget allows, and take a small part of the node's time. */
     private boolean isListingDue(AuditState state, Instant now) {
-        Budget budget = new Budget(settings, state);
-        long listing = Budget.listing(state.count(Figure.OBJECTS));
-        return budget.allows(listing, 0) && state.listed().map(listed -> {
-            Duration took = state.isLook() ? Duration.between(state.compared().orElse(listed), listed) : Duration.ZERO;
+        AuditBudget budget = new AuditBudget(settings, state);
+        long listing = AuditBudget.requestsToList(state.count(Figure.OBJECTS));
+        return budget.allows(listing, 0) && state.lastListedAt().map(listed -> {
+            Duration took = state.isListingOnly() ? Duration.between(state.lastComparedAt().orElse(listed), listed) : Duration.ZERO;
             // Each listing verifies the suspect objects again.
-            Duration rest = state.doubtful().isEmpty()
-                    ? budget.betweenListings(Math.max(listing, state.ofLook(Figure.REQUESTS)),
-                            state.ofLook(Figure.BYTES_READ), took)
-                    : Budget.LONGEST_REST;
+            Duration rest = state.suspectContainers().isEmpty()
+                    ? budget.pauseBetweenListings(Math.max(listing, state.spentByLastListing(Figure.REQUESTS)),
+                            state.spentByLastListing(Figure.BYTES_READ), took)
+                    : AuditBudget.MAX_LISTING_PAUSE;
             return !listed.plus(rest).isAfter(now) && !listed.plus(budget.affordablePause(listed)).isAfter(now);
         }).orElse(true);
     }
@@ -354,79 +354,79 @@ public final class Auditor {
     /** Runs the audit, and returns why it had to stop; empty if it finished. */
     private Optional<String> audit(Target target, AuditState state, BooleanSupplier interrupted)
             throws InterruptedException, ObjectStoreException {
-        state.continues();
+        state.clearWaitReason();
         if (!ports.breaker().admits(target)) {
             return Optional.of("target " + target.name() + " is paused");
         }
         try {
-            new TargetAudit(ports, target, state, settings, longestUpload, () -> keep(target, state), interrupted)
+            new TargetAudit(ports, target, state, settings, longestUpload, () -> saveState(target, state), interrupted)
                     .run();
-            ports.breaker().answered(target);
+            ports.breaker().recordResponse(target);
             if (state.isRequested()) {
                 ports.backups().audit(target);
-            } else if (!state.isLook()) {
+            } else if (!state.isListingOnly()) {
                 ports.backups().list(target);
             }
-            goesOn(target);
+            clearFailure(target);
             return Optional.empty();
         } catch (CloudException e) {
-            ports.breaker().failed(target, e);
+            ports.breaker().recordFailure(target, e);
             ports.backups().noteUnreachable(target, e);
-            return Optional.of(stopped(target, e));
-        } catch (CutShortException e) {
-            goesOn(target);
+            return Optional.of(recordFailure(target, e));
+        } catch (AuditSuspendedException e) {
+            clearFailure(target);
             return Optional.of(e.getMessage());
         } catch (IOException | ObjectStoreException e) {
             LOG.warn("the audit of target {} continues later: {}", target.name(), e.getMessage());
-            return Optional.of(stopped(target, e));
+            return Optional.of(recordFailure(target, e));
         }
     }
 
-    private void goesOn(Target target) {
+    private void clearFailure(Target target) {
         stopped.remove(target.name());
-        alarms.stopped(target.name(), Optional.empty());
+        alarms.reportBlocked(target.name(), Optional.empty());
     }
 
     /** Records a failure. Single timeouts are normal, so only the second failure in a row raises an alarm. */
-    private String stopped(Target target, Exception fault) {
+    private String recordFailure(Target target, Exception fault) {
         String why = String.valueOf(fault.getMessage());
         if (!stopped.add(target.name())) {
-            alarms.stopped(target.name(), Optional.of(why));
+            alarms.reportBlocked(target.name(), Optional.of(why));
         }
         return why;
     }
 
     /** Drops the cached state, because another leader may have continued the audits. */
-    public void forget() {
+    public void clearCache() {
         states.clear();
-        told.clear();
+        reportedTargets.clear();
     }
 
     private AuditState state(Target target) {
-        return states.compute(target.name(), (name, known) -> known != null && known.isOf(target)
+        return states.compute(target.name(), (name, known) -> known != null && known.belongsTo(target)
                 ? known
-                : new AuditState(name, target.fingerprint(), ports.texts().all(texts(target)).values()));
+                : new AuditState(name, target.fingerprint(), ports.stateStore().list(keyPrefix(target)).values()));
     }
 
-    private static String texts(Target target) {
-        return NAME + target.name() + "/";
+    private static String keyPrefix(Target target) {
+        return KEY_PREFIX + target.name() + "/";
     }
 
-    private synchronized void keep(Target target, AuditState state) throws ObjectStoreException {
-        if (!ports.ourTurn().getAsBoolean()) {
-            throw new ObjectStoreException.Unavailable("another node continues the audit", LOOK);
+    private synchronized void saveState(Target target, AuditState state) throws ObjectStoreException {
+        if (!ports.isLeader().getAsBoolean()) {
+            throw new ObjectStoreException.Unavailable("another node continues the audit", POLL_INTERVAL);
         }
-        Map<String, String> before = ports.texts().all(texts(target));
+        Map<String, String> before = ports.stateStore().list(keyPrefix(target));
         Map<String, String> now = new TreeMap<>();
-        state.texts().forEach((name, text) -> now.put(texts(target) + name, text));
+        state.toRows().forEach((name, text) -> now.put(keyPrefix(target) + name, text));
         for (Map.Entry<String, String> text : now.entrySet()) {
             if (!text.getValue().equals(before.get(text.getKey()))) {
-                ports.texts().keep(text.getKey(), text.getValue());
+                ports.stateStore().save(text.getKey(), text.getValue());
             }
         }
         for (String name : before.keySet()) {
             if (!now.containsKey(name)) {
-                ports.texts().forget(name);
+                ports.stateStore().delete(name);
             }
         }
     }

@@ -30,9 +30,9 @@ import io.spillway.tier.pack.PackName;
  * version that is stored only there.
  */
 record BlockSample(AuditPorts ports) {
-    static final int BYTES = 256 << 10;
+    static final int SAMPLE_BYTES = 256 << 10;
     /** How many adjacent intents to sample from. Objects that moved together are adjacent in the journal. */
-    private static final int NEIGHBOURS = 500;
+    private static final int MAX_ADJACENT_INTENTS = 500;
 
     /**
      * Reads one block, and returns false if no suitable version exists.
@@ -41,20 +41,20 @@ record BlockSample(AuditPorts ports) {
      */
     boolean read(ContainerRef container, CloudKey key, RemoteObject object) throws ObjectStoreException, IOException {
         Optional<ContainerEntry> entry = ports.candidates().container(container);
-        Optional<Generation> version = version(container, key, object)
+        Optional<Generation> version = chooseVersion(container, key, object)
                 .filter(found -> found.length() > 0);
-        if (entry.isEmpty() || version.isEmpty() || !isThereAlone(container, version.get(), object)) {
+        if (entry.isEmpty() || version.isEmpty() || !isStoredOnlyIn(container, version.get(), object)) {
             return false;
         }
         RequestContext context = new RequestContext(new Principal.SystemPrincipal("audit"), object.key(), Instant.MAX);
-        ObjectRef exact = ObjectRef.current(entry.get().name(), version.get().key()).at(version.get().version());
+        ObjectRef exact = ObjectRef.current(entry.get().name(), version.get().key()).atVersion(version.get().version());
         try (ObjectContent content = ports.reader().get(context, exact)) {
             content.select(new ByteRange(ports.random().nextLong(version.get().length()), 1));
             return content.read(ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER)) > 0;
         }
     }
 
-    private Optional<Generation> version(ContainerRef container, CloudKey key, RemoteObject object)
+    private Optional<Generation> chooseVersion(ContainerRef container, CloudKey key, RemoteObject object)
             throws ObjectStoreException {
         Optional<PackName> pack = PackName.of(key);
         if (pack.isEmpty()) {
@@ -68,7 +68,7 @@ record BlockSample(AuditPorts ports) {
         if (!pack.get().isShared()) {
             return first.map(Intent::generation);
         }
-        List<Intent> others = ports.transitions().all(container, Optional.of(named), NEIGHBOURS).stream()
+        List<Intent> others = ports.transitions().listIntents(container, Optional.of(named), MAX_ADJACENT_INTENTS).stream()
                 .filter(intent -> intent.state() instanceof Released released
                         && released.remote().key().equals(object.key()))
                 .toList();
@@ -80,7 +80,7 @@ record BlockSample(AuditPorts ports) {
     /**
      * Returns whether the version is stored only in this remote object, so that a read cannot be served from elsewhere.
      */
-    private boolean isThereAlone(ContainerRef container, Generation version, RemoteObject object)
+    private boolean isStoredOnlyIn(ContainerRef container, Generation version, RemoteObject object)
             throws ObjectStoreException {
         return ports.metachunks().of(container, version).filter(all -> all.stream()
                 .allMatch(piece -> piece.location() instanceof Location.Remote(var copy)

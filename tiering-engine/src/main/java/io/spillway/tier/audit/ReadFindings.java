@@ -36,7 +36,7 @@ record ReadFindings(AuditPorts ports) {
             return;
         }
         try {
-            Optional<Held> found = ports.objects().holding(bucket, version)
+            Optional<Held> found = ports.objects().findByVersion(bucket, version)
                     .filter(held -> held.object().key().equals(copy.key()));
             if (found.isEmpty()) {
                 return;
@@ -45,13 +45,13 @@ record ReadFindings(AuditPorts ports) {
             boolean isNew = last.doubt().filter(doubt -> doubt.cause() == Cause.ALTERED).isEmpty();
             if (isNew) {
                 var doubt = new Doubt(Cause.ALTERED, ports.time().instant());
-                ports.objects().note(bucket, List.of(
+                ports.objects().saveVerifications(bucket, List.of(
                         new Note(found.get().id(), copy.key(),
                                 new Proof(last.grade(), last.at(), Optional.of(doubt)))));
             }
             for (String target : audited) {
-                if (isNew || ports.texts().find(marker(target, bucket)).isEmpty()) {
-                    ports.texts().keep(marker(target, bucket), ports.time().instant().toString());
+                if (isNew || ports.stateStore().find(marker(target, bucket)).isEmpty()) {
+                    ports.stateStore().save(marker(target, bucket), ports.time().instant().toString());
                 }
             }
         } catch (ObjectStoreException | RuntimeException e) {
@@ -63,17 +63,17 @@ record ReadFindings(AuditPorts ports) {
 
     /** Returns the markers of all targets. The result changes with each new finding. */
     Map<String, String> markers() {
-        return ports.texts().all(PREFIX);
+        return ports.stateStore().list(PREFIX);
     }
 
     List<ContainerRef> markedBuckets(String target) {
         String prefix = PREFIX + target + "/";
-        return ports.texts().all(prefix).keySet().stream()
+        return ports.stateStore().list(prefix).keySet().stream()
                 .map(name -> new ContainerRef(name.substring(prefix.length()))).toList();
     }
 
     void removeMarker(String target, ContainerRef bucket) throws ObjectStoreException {
-        ports.texts().forget(marker(target, bucket));
+        ports.stateStore().delete(marker(target, bucket));
     }
 
     private static String marker(String target, ContainerRef bucket) {

@@ -36,7 +36,7 @@ import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.tier.audit.AuditReport.Figure;
-import io.spillway.tier.audit.References.Reference;
+import io.spillway.tier.audit.ReferenceSorter.Reference;
 import io.spillway.tier.backup.BackupKeys;
 import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.backup.ClusterFolders;
@@ -58,72 +58,72 @@ import org.slf4j.LoggerFactory;
 final class TargetAudit {
 
     /** After this many keys, the audit saves its results and pauses. */
-    private static final int STRETCH = 1000;
-    private static final Duration KEPT_EVERY = Duration.ofMinutes(1);
+    private static final int KEYS_PER_BATCH = 1000;
+    private static final Duration CHECKPOINT_INTERVAL = Duration.ofMinutes(1);
     /** The target has just verified the checksum of an upload this young, so a download would mostly add to the bill. */
-    private static final Duration FRESH = Duration.ofDays(1);
-    private static final int INTENTS = 500;
-    private static final String KEYS = "/keys/";
-    private static final String PROBES = "spillway-probe/";
+    private static final Duration MIN_AGE_FOR_FULL_READ = Duration.ofDays(1);
+    private static final int INTENT_PAGE_SIZE = 500;
+    private static final String WRAPPED_KEYS_FOLDER = "/keys/";
+    private static final String PROBE_PREFIX = "spillway-probe/";
 
     private static final Logger LOG = LoggerFactory.getLogger(TargetAudit.class);
 
     private final AuditPorts ports;
     private final Target target;
     private final AuditState state;
-    private final Budget budget;
-    private final Prover prover;
+    private final AuditBudget budget;
+    private final AuditVerifier verifier;
     /** Objects newer than this may be uploads in progress, and are not counted as orphans. */
-    private final Instant settled;
-    private final Map<ContainerRef, List<Note>> notes = new HashMap<>();
-    private final Keeping keeping;
+    private final Instant orphanCutoff;
+    private final Map<ContainerRef, List<Note>> pendingResults = new HashMap<>();
+    private final Checkpoint checkpoint;
     private final BooleanSupplier stopped;
-    private Budget.Aim aim = new Budget.Aim(Long.MIN_VALUE, 0, 0);
+    private AuditBudget.VerificationPlan plan = new AuditBudget.VerificationPlan(Long.MIN_VALUE, 0, 0);
     private long seenOfLastDay;
-    private long keptNanos = System.nanoTime();
+    private long lastCheckpointNanos = System.nanoTime();
 
     /** Saves the audit's progress, so that it resumes after a restart. */
-    interface Keeping {
-        void keep() throws ObjectStoreException;
+    interface Checkpoint {
+        void save() throws ObjectStoreException;
     }
 
     /** @param longestUpload the minimum age of an orphan */
     TargetAudit(AuditPorts ports, Target target, AuditState state, AuditSettings settings, Duration longestUpload,
-            Keeping keeping, BooleanSupplier stopped) throws CloudException {
+            Checkpoint checkpoint, BooleanSupplier stopped) throws CloudException {
         this.ports = ports;
         this.target = target;
         this.state = state;
-        this.budget = new Budget(settings, state);
+        this.budget = new AuditBudget(settings, state);
         // A shorter lock cannot keep deleted data beyond the erasure deadline.
         Instant erased = now().plus(settings.eraseWithin());
-        this.prover = new Prover(target, budget, ports,
-                stored -> stored.lockedUntil().filter(erased::isBefore).filter(_ -> !state.isLook())
+        this.verifier = new AuditVerifier(target, budget, ports,
+                stored -> stored.lockedUntil().filter(erased::isBefore).filter(_ -> !state.isListingOnly())
                         .ifPresent(_ -> state.add(Figure.LOCKED, stored.key().value())));
-        this.settled = now().minus(longestUpload);
-        this.keeping = keeping;
+        this.orphanCutoff = now().minus(longestUpload);
+        this.checkpoint = checkpoint;
         this.stopped = stopped;
     }
 
     /**
      * Runs the audit to completion.
      *
-     * @throws CutShortException if it is suspended; the results so far are saved
+     * @throws AuditSuspendedException if it is suspended; the results so far are saved
      */
-    void run() throws CloudException, ObjectStoreException, IOException, CutShortException, InterruptedException {
-        budget.request();
-        target.ownership().prove();
-        inspect();
+    void run() throws CloudException, ObjectStoreException, IOException, AuditSuspendedException, InterruptedException {
+        budget.chargeRequest();
+        target.ownership().verify();
+        inspectTargetSettings();
         // A resumed audit does not see every referenced key, so it cancels no uploads.
-        Map<CloudKey, List<UploadId>> uploads = state.reached().isEmpty() ? oldUploads() : new HashMap<>();
-        try (Known known = Known.of(ports, target, state, ports.scratch())) {
-            if (!state.isLook()) {
-                aim = budget.aim(known.days(), Budget.listing(known.held()), prover.readsAgain() ? 1 : Prover.REQUESTS,
-                        prover.readsAgain());
+        Map<CloudKey, List<UploadId>> uploads = state.cursor().isEmpty() ? listStaleUploads() : new HashMap<>();
+        try (TargetReferences known = TargetReferences.scan(ports, target, state, ports.scratch())) {
+            if (!state.isListingOnly()) {
+                plan = budget.planVerification(known.totalsByDay(), AuditBudget.requestsToList(known.referencedCount()), verifier.statReadsAllBytes() ? 1 : AuditVerifier.MAX_REQUESTS_PER_OBJECT,
+                        verifier.statReadsAllBytes());
             }
             try {
-                compare(known, new Listed(target, budget, state.reached()), uploads.keySet());
+                compare(known, new TargetListing(target, budget, state.cursor()), uploads.keySet());
             } finally {
-                write();
+                saveResults();
             }
             if (known.isComplete()) {
                 cancel(uploads);
@@ -132,8 +132,8 @@ final class TargetAudit {
     }
 
     /** Raises an alarm for provider settings that would delete or change objects, while some can still be saved. */
-    private void inspect() throws CloudException, CutShortException {
-        budget.request();
+    private void inspectTargetSettings() throws CloudException, AuditSuspendedException {
+        budget.chargeRequest();
         String subject = "settings of target " + target.name();
         Optional<TargetFinding> danger = target.store().inspect().stream()
                 .filter(finding -> finding.severity() == TargetFinding.Severity.DANGER).findFirst();
@@ -145,20 +145,20 @@ final class TargetAudit {
     }
 
     /** Lists the multipart uploads of packs and backups that are too old to be in progress. */
-    private Map<CloudKey, List<UploadId>> oldUploads() throws CloudException, CutShortException {
-        budget.request();
+    private Map<CloudKey, List<UploadId>> listStaleUploads() throws CloudException, AuditSuspendedException {
+        budget.chargeRequest();
         return target.openUploads(ports.cluster() + "/").stream()
-                .filter(open -> open.begun().isBefore(settled) && (PackName.of(open.upload().key()).isPresent()
+                .filter(open -> open.begun().isBefore(orphanCutoff) && (PackName.of(open.upload().key()).isPresent()
                         || BackupName.of(open.upload().key()).isPresent()))
                 .map(UploadListing.Open::upload)
                 .collect(Collectors.groupingBy(UploadId::key, HashMap::new, Collectors.toList()));
     }
 
     /** Cancels abandoned uploads, whose parts are billed. */
-    private void cancel(Map<CloudKey, List<UploadId>> uploads) throws CloudException, CutShortException {
+    private void cancel(Map<CloudKey, List<UploadId>> uploads) throws CloudException, AuditSuspendedException {
         for (List<UploadId> ofKey : uploads.values()) {
             for (UploadId upload : ofKey) {
-                budget.request();
+                budget.chargeRequest();
                 target.store().cancel(upload);
                 LOG.info("cancelled the orphaned multipart upload of {} in target {}", upload.key(),
                         target.name());
@@ -171,41 +171,41 @@ final class TargetAudit {
      *
      * @param uploads the keys of stale uploads; referenced keys are removed from it
      */
-    private void compare(Known known, Listed listed, Set<CloudKey> uploads)
-            throws CloudException, ObjectStoreException, IOException, CutShortException, InterruptedException {
-        List<Item> there = listed.next();
-        List<Reference> here = known.next();
-        Leisure leisure = new Leisure();
-        for (int keys = 1; !there.isEmpty() || !here.isEmpty(); keys++) {
-            int order = there.isEmpty() ? 1 : here.isEmpty() ? -1 : key(there).compareTo(key(here));
-            CloudKey key = order <= 0 ? key(there) : key(here);
+    private void compare(TargetReferences known, TargetListing listed, Set<CloudKey> uploads)
+            throws CloudException, ObjectStoreException, IOException, AuditSuspendedException, InterruptedException {
+        List<Item> items = listed.next();
+        List<Reference> references = known.next();
+        HalfDutyThrottle throttle = new HalfDutyThrottle();
+        for (int keys = 1; !items.isEmpty() || !references.isEmpty(); keys++) {
+            int order = items.isEmpty() ? 1 : references.isEmpty() ? -1 : key(items).compareTo(key(references));
+            CloudKey key = order <= 0 ? key(items) : key(references);
             if (order < 0) {
-                nobodys(there, known.isComplete());
+                countUnreferenced(items, known.isComplete());
             } else {
                 uploads.remove(key);
-                for (Reference reference : here) {
-                    if (reference.held().isPresent()) {
-                        neededOrDamaged(reference, reference.held().get(), order == 0 ? there : List.of());
+                for (Reference reference : references) {
+                    if (reference.required().isPresent()) {
+                        tryCheckReferenced(reference, reference.required().get(), order == 0 ? items : List.of());
                     }
                 }
                 if (order == 0) {
-                    nobodys(unknown(there, here), known.isComplete());
+                    countUnreferenced(unreferencedItems(items, references), known.isComplete());
                 }
             }
-            state.reached(key.value());
-            there = order <= 0 ? listed.next() : there;
-            here = order >= 0 ? known.next() : here;
-            if (keys % STRETCH == 0) {
-                write();
-                goOn();
-                leisure.rest();
+            state.setCursor(key.value());
+            items = order <= 0 ? listed.next() : items;
+            references = order >= 0 ? known.next() : references;
+            if (keys % KEYS_PER_BATCH == 0) {
+                saveResults();
+                checkpointAndCheckStop();
+                throttle.pause();
             }
         }
     }
 
     /** Returns the listed generations of a key that no reference matches. */
-    private static List<Item> unknown(List<Item> there, List<Reference> here) {
-        return there.stream().filter(item -> here.stream().noneMatch(reference -> reference.generation().isEmpty()
+    private static List<Item> unreferencedItems(List<Item> items, List<Reference> references) {
+        return items.stream().filter(item -> references.stream().noneMatch(reference -> reference.generation().isEmpty()
                 || item instanceof Stored stored && isSame(stored, reference))).toList();
     }
 
@@ -221,74 +221,74 @@ final class TargetAudit {
         };
     }
 
-    private void goOn() throws ObjectStoreException, CutShortException {
-        if (System.nanoTime() - keptNanos > KEPT_EVERY.toNanos()) {
-            keeping.keep();
-            keptNanos = System.nanoTime();
+    private void checkpointAndCheckStop() throws ObjectStoreException, AuditSuspendedException {
+        if (System.nanoTime() - lastCheckpointNanos > CHECKPOINT_INTERVAL.toNanos()) {
+            checkpoint.save();
+            lastCheckpointNanos = System.nanoTime();
         }
         if (stopped.getAsBoolean()) {
-            throw new CutShortException("it was interrupted, and continues from here");
+            throw new AuditSuspendedException("it was interrupted, and continues from here");
         }
         if (!ports.targets().names().contains(target.name())) {
-            throw new CutShortException("target " + target.name() + " was removed, or taken over by the other site");
+            throw new AuditSuspendedException("target " + target.name() + " was removed, or taken over by the other site");
         }
         if (!ports.breaker().admits(target)) {
-            throw new CutShortException("target " + target.name() + " is paused");
+            throw new AuditSuspendedException("target " + target.name() + " is paused");
         }
     }
 
     /** Checks a referenced object. Damaged metadata in one bucket does not end the audit. */
-    private void neededOrDamaged(Reference reference, Reference.Held held, List<Item> there)
-            throws CloudException, ObjectStoreException, CutShortException {
+    private void tryCheckReferenced(Reference reference, Reference.Required held, List<Item> items)
+            throws CloudException, ObjectStoreException, AuditSuspendedException {
         try {
-            needed(reference, held, there);
+            checkReferenced(reference, held, items);
         } catch (ObjectStoreException.Damaged e) {
             LOG.warn("an object of bucket {} is not audited: {}", held.container(), e.getMessage());
         }
     }
 
     /** Verifies a referenced object if its listing entry is wrong or missing, or if the plan selects it. */
-    private void needed(Reference reference, Reference.Held held, List<Item> there)
-            throws CloudException, ObjectStoreException, CutShortException {
+    private void checkReferenced(Reference reference, Reference.Required held, List<Item> items)
+            throws CloudException, ObjectStoreException, AuditSuspendedException {
         state.add(Figure.OBJECTS, 1);
         state.add(Figure.BYTES, held.length());
-        Optional<Stored> found = there.stream().filter(Stored.class::isInstance).map(Stored.class::cast)
+        Optional<Stored> found = items.stream().filter(Stored.class::isInstance).map(Stored.class::cast)
                 .filter(stored -> isSame(stored, reference) && stored.length() == held.length()).findFirst();
-        boolean stands = found.isPresent();
+        boolean isListed = found.isPresent();
         // A lifecycle rule at the provider may have archived the object.
         boolean archived = found.filter(Stored::archived).isPresent() && !ObjectStat.isArchive(target.storageClass());
-        if (!stands || archived || held.doubtful()
-                || ports.watch().hasMissed(target.name(), new CloudKey(reference.key()))) {
-            prove(reference, held, archived || held.doubtful() ? Grade.SAMPLE : Grade.DIGEST, !archived);
-        } else if (held.day() < aim.day() || (held.day() == aim.day() && seenOfLastDay++ < aim.ofLastDay())) {
-            boolean whole = ports.random().nextDouble() < aim.whole()
-                    && budget.allows(Prover.REQUESTS, held.length());
+        if (!isListed || archived || held.doubtful()
+                || ports.watch().isBadMirror(target.name(), new CloudKey(reference.key()))) {
+            verify(reference, held, archived || held.doubtful() ? Grade.SAMPLE : Grade.DIGEST, !archived);
+        } else if (held.day() < plan.day() || (held.day() == plan.day() && seenOfLastDay++ < plan.lastDayLimit())) {
+            boolean whole = ports.random().nextDouble() < plan.fullReadFraction()
+                    && budget.allows(AuditVerifier.MAX_REQUESTS_PER_OBJECT, held.length());
             if (whole) {
-                prove(reference, held, Grade.WHOLE, true);
-            } else if (!prover.readsAgain() && budget.allows(Prover.REQUESTS, 0)) {
-                prove(reference, held,
-                        budget.allows(Prover.REQUESTS, Prover.MOST_OF_A_SAMPLE) ? Grade.SAMPLE : Grade.DIGEST, true);
+                verify(reference, held, Grade.WHOLE, true);
+            } else if (!verifier.statReadsAllBytes() && budget.allows(AuditVerifier.MAX_REQUESTS_PER_OBJECT, 0)) {
+                verify(reference, held,
+                        budget.allows(AuditVerifier.MAX_REQUESTS_PER_OBJECT, AuditVerifier.MAX_SAMPLE_BYTES) ? Grade.SAMPLE : Grade.DIGEST, true);
             }
         }
     }
 
-    private void prove(Reference reference, Reference.Held known, Grade wanted, boolean keptItsClass)
-            throws CloudException, ObjectStoreException, CutShortException {
+    private void verify(Reference reference, Reference.Required known, Grade wanted, boolean keptItsClass)
+            throws CloudException, ObjectStoreException, AuditSuspendedException {
         // It may have been deleted since the directory was read.
         Optional<RemoteObjects.Held> found = ports.objects().find(known.container(), known.id());
-        Optional<RemoteObjects.Held> held = found.flatMap(now -> Known.own(target, now))
+        Optional<RemoteObjects.Held> held = found.flatMap(now -> TargetReferences.resolveInTarget(target, now))
                 .filter(now -> now.versions() > 0
-                        && target.exact(now.object()).generation().toString().equals(reference.generation()));
+                        && target.exactRef(now.object()).generation().toString().equals(reference.generation()));
         // The objects of a shredded account are unreadable on purpose.
-        if (held.isEmpty() || !target.canRead(held.get().object())) {
+        if (held.isEmpty() || !target.canDecrypt(held.get().object())) {
             return;
         }
         // Suspect objects are read in full, because a lighter check could miss the damage.
-        boolean damaged = ports.watch().hasMissed(target.name(), new CloudKey(reference.key()))
+        boolean damaged = ports.watch().isBadMirror(target.name(), new CloudKey(reference.key()))
                 || held.get().proof().doubt().filter(doubt -> doubt.cause() != Cause.ARCHIVED).isPresent();
-        boolean fresh = !state.isRequested() && held.get().first().at().plus(FRESH).isAfter(now());
+        boolean fresh = !state.isRequested() && held.get().first().at().plus(MIN_AGE_FOR_FULL_READ).isAfter(now());
         Grade grade = fresh && wanted == Grade.WHOLE ? Grade.SAMPLE : wanted;
-        Proof proof = prover.prove(known.container(), held.get(), damaged ? Grade.WHOLE : grade, now());
+        Proof proof = verifier.verify(known.container(), held.get(), damaged ? Grade.WHOLE : grade, now());
         // Intelligent-Tiering archives packs by design.
         if (keptItsClass && ObjectStat.mayArchive(target.storageClass()) && !damaged
                 && proof.doubt().filter(doubt -> doubt.cause() == Cause.ARCHIVED).isPresent()) {
@@ -296,19 +296,19 @@ final class TargetAudit {
         }
         RemoteObject object = found.orElseThrow().object();
         if (!object.target().equals(target.name()) && (proof.doubt().isPresent() || known.doubtful())) {
-            proof = repaired(object, proof);
+            proof = repairFromMirror(object, proof);
         }
         if (proof.doubt().isPresent()) {
-            state.doubt(known.container());
+            state.markSuspect(known.container());
         } else {
-            ports.watch().verified(object.target(), new CloudKey(reference.key()));
+            ports.watch().onVerified(object.target(), new CloudKey(reference.key()));
             state.add(switch (proof.grade()) {
                 case DIGEST -> Figure.DIGESTS;
                 case SAMPLE -> Figure.SAMPLES;
                 case WHOLE -> Figure.WHOLE;
             }, 1);
         }
-        notes.computeIfAbsent(known.container(), _ -> new ArrayList<>())
+        pendingResults.computeIfAbsent(known.container(), _ -> new ArrayList<>())
                 .add(new Note(held.get().id(), object.key(), proof));
     }
 
@@ -318,14 +318,14 @@ final class TargetAudit {
      * @param proof the result for this target's mirror
      * @return that result unchanged if no mirror is intact or a target is unavailable
      */
-    private Proof repaired(RemoteObject object, Proof proof) {
+    private Proof repairFromMirror(RemoteObject object, Proof proof) {
         Optional<Target> pair = ports.targets().find(object.target())
                 .filter(found -> found.fingerprint().equals(object.fingerprint()) && !found.pair().isEmpty());
         if (pair.isEmpty()) {
             return proof;
         }
         try {
-            budget.read(2 * object.length());
+            budget.chargeBytes(2 * object.length());
             if (pair.get().repair(object)) {
                 state.add(Figure.REPAIRED, object.key());
             } else if (proof.doubt().filter(doubt -> doubt.cause() == Cause.ARCHIVED).isPresent()) {
@@ -346,18 +346,18 @@ final class TargetAudit {
     /** Requests a restore of the archived mirror, so that the next audit can repair from it. */
     private void restore(RemoteObject object) {
         try {
-            boolean _ = ports.restores().prepare(object);
+            boolean _ = ports.restores().ensureRestored(object);
         } catch (ObjectStoreException e) {
             LOG.warn("the good copy of {} cannot be restored now: {}", object.key(), e.getMessage());
         }
     }
 
     /** Counts orphaned and foreign objects. They are never deleted, because a restored directory may be incomplete. */
-    private void nobodys(List<Item> there, boolean allKnown)
-            throws CloudException, ObjectStoreException, CutShortException {
-        for (Item item : there) {
-            if (item instanceof Stored stored && stored.modified().isBefore(settled) && !isOurs(stored.key())) {
-                boolean wasOurs = NativeName.is(stored.key())
+    private void countUnreferenced(List<Item> items, boolean allKnown)
+            throws CloudException, ObjectStoreException, AuditSuspendedException {
+        for (Item item : items) {
+            if (item instanceof Stored stored && stored.modified().isBefore(orphanCutoff) && !isInternalObject(stored.key())) {
+                boolean wasOurs = NativeName.isNative(stored.key())
                         ? isMarked(stored)
                         : PackName.of(stored.key()).isPresent() || BackupName.of(stored.key()).isPresent();
                 if (!wasOurs) {
@@ -372,8 +372,8 @@ final class TargetAudit {
     }
 
     /** Returns whether the object has Spillway's mark. A native name alone does not show who wrote it. */
-    private boolean isMarked(Stored stored) throws CloudException, CutShortException {
-        budget.request();
+    private boolean isMarked(Stored stored) throws CloudException, AuditSuspendedException {
+        budget.chargeRequest();
         try {
             return target.store().recorded(stored.ref().ref()).mark().isPresent();
         } catch (CloudException.NotFound _) {
@@ -382,11 +382,11 @@ final class TargetAudit {
     }
 
     /** Returns whether the key is a marker, probe, wrapped key, timeline or backup of Spillway. */
-    private boolean isOurs(CloudKey key) throws ObjectStoreException {
+    private boolean isInternalObject(CloudKey key) throws ObjectStoreException {
         String name = key.value();
-        return name.startsWith(TargetOwnership.MARKER.value()) || name.startsWith(PROBES)
+        return name.startsWith(TargetOwnership.MARKER.value()) || name.startsWith(PROBE_PREFIX)
                 || ClusterFolders.of(key)
-                        .filter(cluster -> name.startsWith(cluster + KEYS)
+                        .filter(cluster -> name.startsWith(cluster + WRAPPED_KEYS_FOLDER)
                                 || name.startsWith(cluster + Timelines.FOLDER)
                                 || name.startsWith(BackupKeys.namespaceFolder(cluster)))
                         .isPresent()
@@ -404,55 +404,55 @@ final class TargetAudit {
     }
 
     /** Saves the pending results, and schedules new uploads of bad objects that still have local bytes. */
-    private void write() throws ObjectStoreException {
-        for (Map.Entry<ContainerRef, List<Note>> each : notes.entrySet()) {
+    private void saveResults() throws ObjectStoreException {
+        for (Map.Entry<ContainerRef, List<Note>> each : pendingResults.entrySet()) {
             try {
-                write(each.getKey(), each.getValue());
+                saveResults(each.getKey(), each.getValue());
             } catch (ObjectStoreException.Damaged | ObjectStoreException.NoSuchContainer e) {
                 LOG.warn("the verification results of bucket {} were not saved: {}", each.getKey(), e.getMessage());
             }
         }
-        notes.clear();
+        pendingResults.clear();
     }
 
-    private void write(ContainerRef container, List<Note> proven) throws ObjectStoreException {
-        ports.objects().note(container, proven);
+    private void saveResults(ContainerRef container, List<Note> proven) throws ObjectStoreException {
+        ports.objects().saveVerifications(container, proven);
         Set<String> wrong = new HashSet<>();
         for (Note note : proven) {
             note.proof().doubt().filter(doubt -> doubt.cause() != Cause.ARCHIVED)
                     .ifPresent(_ -> wrong.add(note.key()));
         }
         // A deleted bucket takes no new copies.
-        if (!wrong.isEmpty() && ports.candidates().deleted().stream().noneMatch(gone -> gone.ref().equals(container))) {
-            moveAnew(container, wrong);
+        if (!wrong.isEmpty() && ports.candidates().deletedContainers().stream().noneMatch(gone -> gone.ref().equals(container))) {
+            replanMoves(container, wrong);
             copyAgain(container, wrong);
         }
     }
 
     /** Revokes and replans the moves of bad objects whose local bytes are still intact. */
-    private void moveAnew(ContainerRef container, Set<String> wrong) throws ObjectStoreException {
-        List<Intent> page = ports.transitions().open(container, Optional.empty(), INTENTS);
+    private void replanMoves(ContainerRef container, Set<String> wrong) throws ObjectStoreException {
+        List<Intent> page = ports.transitions().openIntents(container, Optional.empty(), INTENT_PAGE_SIZE);
         while (!page.isEmpty()) {
             for (Intent intent : page) {
                 if (intent.state() instanceof Committed committed && wrong.contains(committed.remote().key())
-                        && ports.chunks().holds(container, intent.generation())
+                        && ports.chunks().isIntact(container, intent.generation())
                         && ports.journal().advance(Step.REVOKE, intent, committed.revoke("its copy in target "
                                 + target.name() + " was missing or wrong")) instanceof Advance.Advanced) {
                     ports.journal().plan(container, intent.generation(), intent.cause(), intent.movement());
                     state.add(Figure.MOVED_ANEW, intent.generation().key().value());
                 }
             }
-            page = ports.transitions().open(container, Optional.of(page.getLast().id()), INTENTS);
+            page = ports.transitions().openIntents(container, Optional.of(page.getLast().id()), INTENT_PAGE_SIZE);
         }
     }
 
     /** Protected objects whose copy is missing or wrong are copied again, if their local bytes are intact. */
     private void copyAgain(ContainerRef container, Set<String> wrong) throws ObjectStoreException {
-        KeptVersions.each(ports.candidates(), container, page -> {
-            List<Generation> copied = page.stream().filter(Candidate::hasCopy).map(Candidate::generation).toList();
+        KeptVersions.forEachPage(ports.candidates(), container, page -> {
+            List<Generation> copied = page.stream().filter(Candidate::hasProtectionCopy).map(Candidate::generation).toList();
             List<Generation> damaged = new ArrayList<>();
             for (Generation version : copied) {
-                if (ports.objects().holding(container, version.version())
+                if (ports.objects().findByVersion(container, version.version())
                         .filter(held -> wrong.contains(held.object().key())).isPresent()) {
                     damaged.add(version);
                 }

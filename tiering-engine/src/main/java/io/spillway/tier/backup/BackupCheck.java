@@ -29,7 +29,7 @@ import io.spillway.cloud.api.StoredSource;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowFields;
 import io.spillway.cluster.api.state.RowLayout;
@@ -54,15 +54,15 @@ public final class BackupCheck implements AutoCloseable {
             (_, row) -> Map.entry(row.text("fingerprint"), fromFields(row)),
             stored -> toFields(stored.getKey(), stored.getValue()));
     private static final RowCodec<Instant> DOUBTS = RowLayout.PACKS_DOUBTED.ofTime();
-    public static final Duration EVERY = Duration.ofHours(1);
+    public static final Duration CHECK_INTERVAL = Duration.ofHours(1);
     /** The delay before the first retry of a failed check. The circuit breaker extends it during an outage. */
-    private static final Duration RETRY = Duration.ofSeconds(10);
-    private static final int PAGE = 200;
+    private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(10);
+    private static final int PAGE_SIZE = 200;
     /** A verdict must fit into one log entry. Past this number of damaged backups, it marks all backups as damaged. */
-    private static final int MAX_NAMED = 100;
+    private static final int MAX_LISTED_FOLDERS = 100;
     /** The backup of half a million objects. A larger file is trusted to have the checksum that its provider keeps. */
     private static final long MAX_DOWNLOAD = 256 << 20;
-    private static final String ALL = "*";
+    private static final String ALL_FOLDERS = "*";
     private static final String NAMESPACE = "namespace";
     private static final String KEYS = "keys";
     private static final Logger LOG = LoggerFactory.getLogger(BackupCheck.class);
@@ -72,20 +72,20 @@ public final class BackupCheck implements AutoCloseable {
     private final Targets targets;
     private final TargetCircuitBreaker breaker;
     private final AlarmBook alarms;
-    private final KeptTexts texts;
+    private final StateStore stateStore;
     private final ClusterId cluster;
     private final InstantSource clock;
     /** The checkers, by target name. */
     private final Map<String, Checker> checkers = new ConcurrentHashMap<>();
 
     public BackupCheck(BackupMaker maker, ContainerBackups containers, Targets targets, TargetCircuitBreaker breaker,
-            AlarmBook alarms, KeptTexts texts, ClusterId cluster, InstantSource clock) {
+            AlarmBook alarms, StateStore stateStore, ClusterId cluster, InstantSource clock) {
         this.maker = maker;
         this.containers = containers;
         this.targets = targets;
         this.breaker = breaker;
         this.alarms = alarms;
-        this.texts = texts;
+        this.stateStore = stateStore;
         this.cluster = cluster;
         this.clock = clock;
     }
@@ -104,23 +104,23 @@ public final class BackupCheck implements AutoCloseable {
             Set<String> skipped, Optional<Instant> skippedAt) {
         /** Returns when the last check began that covered the bucket's backup. */
         public Optional<Instant> checkedAt(ContainerRef bucket) {
-            return skipped.contains(bucket.value()) || skipped.contains(ALL) ? skippedAt : at;
+            return skipped.contains(bucket.value()) || skipped.contains(ALL_FOLDERS) ? skippedAt : at;
         }
 
         /** Returns the verdict of the next check, in which the buckets that it skipped keep their older date. */
         private Verdict followedBy(Instant begun, Set<String> nowDamaged, String nowFault, Set<String> nowSkipped) {
-            boolean again = skipped.contains(ALL) || !Collections.disjoint(skipped, nowSkipped);
+            boolean again = skipped.contains(ALL_FOLDERS) || !Collections.disjoint(skipped, nowSkipped);
             return new Verdict(Optional.of(begun), Optional.empty(), nowDamaged, nowFault, nowSkipped,
                     again ? skippedAt : at);
         }
 
         public Optional<String> faultOf(ContainerRef bucket) {
             return Optional.of(fault)
-                    .filter(_ -> Stream.of(bucket.value(), NAMESPACE, KEYS, ALL).anyMatch(damaged::contains));
+                    .filter(_ -> Stream.of(bucket.value(), NAMESPACE, KEYS, ALL_FOLDERS).anyMatch(damaged::contains));
         }
 
         private boolean isDamaged(String folder) {
-            return damaged.contains(folder) || damaged.contains(ALL);
+            return damaged.contains(folder) || damaged.contains(ALL_FOLDERS);
         }
 
         public Optional<String> problem() {
@@ -128,12 +128,12 @@ public final class BackupCheck implements AutoCloseable {
         }
     }
 
-    private static String row(String target) {
+    private static String verdictKey(String target) {
         return target + " backups/verdict";
     }
 
     public Verdict verdict(Target target) {
-        return VERDICTS.in(texts).find(row(target.name()))
+        return VERDICTS.in(stateStore).find(verdictKey(target.name()))
                 .filter(stored -> stored.getKey().equals(target.fingerprint())).map(Map.Entry::getValue)
                 .orElse(new Verdict(Optional.empty(), Optional.empty(), Set.of(), "", Set.of(), Optional.empty()));
     }
@@ -143,7 +143,7 @@ public final class BackupCheck implements AutoCloseable {
     }
 
     private static String formatFolders(Set<String> folders) {
-        return folders.size() > MAX_NAMED ? ALL : String.join(" ", folders);
+        return folders.size() > MAX_LISTED_FOLDERS ? ALL_FOLDERS : String.join(" ", folders);
     }
 
     private static Verdict fromFields(RowFields row) {
@@ -159,7 +159,7 @@ public final class BackupCheck implements AutoCloseable {
     }
 
     private void store(Target target, Verdict verdict) throws ObjectStoreException {
-        VERDICTS.in(texts).put(row(target.name()), Map.entry(target.fingerprint(), verdict));
+        VERDICTS.in(stateStore).put(verdictKey(target.name()), Map.entry(target.fingerprint(), verdict));
     }
 
     /** Records that the target is unreachable, so that its backups do not count as protection until a check passes. */
@@ -173,23 +173,23 @@ public final class BackupCheck implements AutoCloseable {
     /**
      * Marks a target's packs as unconfirmed until they are listed, because something else has deleted objects there.
      */
-    public void doubtPacks(String target) throws ObjectStoreException {
-        DOUBTS.in(texts).put(doubtRow(target), clock.instant());
+    public void markPacksSuspect(String target) throws ObjectStoreException {
+        DOUBTS.in(stateStore).put(suspectPacksKey(target), clock.instant());
     }
 
-    public Optional<Instant> packsDoubtedSince(String target) {
-        return DOUBTS.in(texts).find(doubtRow(target));
+    public Optional<Instant> packsSuspectSince(String target) {
+        return DOUBTS.in(stateStore).find(suspectPacksKey(target));
     }
 
     /** Clears the mark if the listing began after it was set. A mark in the future came from a wrong clock. */
     public void notePacksListed(String target, Instant begun) throws ObjectStoreException {
-        if (packsDoubtedSince(target).filter(since -> !since.isAfter(begun) || since.isAfter(clock.instant()))
+        if (packsSuspectSince(target).filter(since -> !since.isAfter(begun) || since.isAfter(clock.instant()))
                 .isPresent()) {
-            DOUBTS.in(texts).delete(doubtRow(target));
+            DOUBTS.in(stateStore).delete(suspectPacksKey(target));
         }
     }
 
-    private static String doubtRow(String target) {
+    private static String suspectPacksKey(String target) {
         return target + " backups/packs-doubted";
     }
 
@@ -204,7 +204,7 @@ public final class BackupCheck implements AutoCloseable {
             }
         }
         for (String name : names) {
-            if (protecting.contains(name) || VERDICTS.in(texts).contains(row(name))) {
+            if (protecting.contains(name) || VERDICTS.in(stateStore).contains(verdictKey(name))) {
                 targets.find(name).ifPresent(target -> checker(target).startIfDue(target, protecting.contains(name)));
             }
         }
@@ -249,7 +249,7 @@ public final class BackupCheck implements AutoCloseable {
         return "backups replaced in target " + target;
     }
 
-    private interface Reaction {
+    private interface LossListener {
         void run() throws ObjectStoreException;
     }
 
@@ -270,7 +270,7 @@ public final class BackupCheck implements AutoCloseable {
             Instant now = clock.instant();
             if ((protects || failing) && thread.filter(Thread::isAlive).isEmpty()
                     && Duration.between(started, now).abs().compareTo(
-                            failing ? new Backoff(RETRY, EVERY).after(Math.max(1, failures.get())) : EVERY) >= 0) {
+                            failing ? new Backoff(FIRST_RETRY_DELAY, CHECK_INTERVAL).after(Math.max(1, failures.get())) : CHECK_INTERVAL) >= 0) {
                 started = now;
                 unfinished = false;
                 thread = Optional.of(Thread.ofPlatform().daemon().name("backup-check-" + target.name())
@@ -282,12 +282,12 @@ public final class BackupCheck implements AutoCloseable {
             try {
                 try {
                     if (breaker.admits(target)) {
-                        check(target, verdict(target)::isDamaged, () -> doubtPacks(target.name()));
+                        check(target, verdict(target)::isDamaged, () -> markPacksSuspect(target.name()));
                         failures.set(unfinished || verdict(target).problem().isPresent() ? failures.get() + 1 : 0);
                         return;
                     }
                 } catch (CloudException e) {
-                    breaker.failed(target, e);
+                    breaker.recordFailure(target, e);
                     noteUnreachable(target, e);
                 }
             } catch (ObjectStoreException | RuntimeException e) {
@@ -300,10 +300,10 @@ public final class BackupCheck implements AutoCloseable {
          * @param deep selects the folders whose checksums are compared too
          * @param onNewLoss runs before a bucket's backup is replaced for the first time
          */
-        synchronized void check(Target target, Predicate<String> deep, Reaction onNewLoss)
+        synchronized void check(Target target, Predicate<String> deep, LossListener onNewLoss)
                 throws ObjectStoreException, CloudException {
             Instant begun = clock.instant();
-            target.ownership().prove();
+            target.ownership().verify();
             Verdict before = verdict(target);
             Set<String> skipped = new HashSet<>();
             Set<String> damaged = findDamage(target, deep, bucket -> {
@@ -329,7 +329,7 @@ public final class BackupCheck implements AutoCloseable {
                 } catch (IOException | ObjectStoreException e) {
                     cause = String.valueOf(e.getMessage());
                 } catch (CloudException e) {
-                    breaker.failed(target, e);
+                    breaker.recordFailure(target, e);
                     cause = String.valueOf(e.getMessage());
                     break;
                 }
@@ -346,7 +346,7 @@ public final class BackupCheck implements AutoCloseable {
         private void repair(Target target, String folder) throws CloudException, IOException, ObjectStoreException {
             switch (folder) {
                 case KEYS -> {
-                    target.keys().bringAll();
+                    target.keys().syncAllKeys();
                     keys = Optional.of(listKeys(target));
                 }
                 case NAMESPACE -> {
@@ -375,11 +375,11 @@ public final class BackupCheck implements AutoCloseable {
         Set<String> damaged = new LinkedHashSet<>();
         BackupListing listing = maker.listing(target);
         boolean any = false;
-        List<ContainerRef> page = containers.containers(Optional.empty(), PAGE);
-        for (; !page.isEmpty(); page = containers.containers(Optional.of(page.getLast()), PAGE)) {
+        List<ContainerRef> page = containers.containers(Optional.empty(), PAGE_SIZE);
+        for (; !page.isEmpty(); page = containers.containers(Optional.of(page.getLast()), PAGE_SIZE)) {
             for (ContainerRef bucket : page) {
                 try {
-                    Optional<RemoteObject> recorded = recorded(target, bucket);
+                    Optional<RemoteObject> recorded = recordedBackup(target, bucket);
                     any |= recorded.isPresent();
                     // The shared listing may be older than the record, so a fresh listing must confirm the damage.
                     if (recorded.isPresent()
@@ -404,18 +404,18 @@ public final class BackupCheck implements AutoCloseable {
     }
 
     /** A restored bucket may still name the backup of a former owner, which is in another folder. */
-    private Optional<RemoteObject> recorded(Target target, ContainerRef bucket) throws ObjectStoreException {
-        return maker.recorded(bucket, target).map(ContainerBackups.Recorded::object);
+    private Optional<RemoteObject> recordedBackup(Target target, ContainerRef bucket) throws ObjectStoreException {
+        return maker.recordedBackup(bucket, target).map(ContainerBackups.Recorded::object);
     }
 
     private boolean hasBackup(Target target, ContainerRef bucket, Predicate<String> deep)
             throws ObjectStoreException, CloudException {
         // A round may replace and prune the recorded backup during a listing, so a miss is checked twice.
         for (int attempt = 0; attempt < 2; attempt++) {
-            Optional<RemoteObject> recorded = recorded(target, bucket);
-            Optional<String> folder = recorded.flatMap(found -> BackupKeys.folderOf(target.exact(found).key(), bucket));
+            Optional<RemoteObject> recorded = recordedBackup(target, bucket);
+            Optional<String> folder = recorded.flatMap(found -> BackupKeys.folderOf(target.exactRef(found).key(), bucket));
             if (folder.isEmpty() || isIntact(target,
-                    chain(target, recorded.orElseThrow(), StoredBackups.in(target.store(), folder.get())),
+                    chain(target, recorded.orElseThrow(), StoredBackups.list(target.store(), folder.get())),
                     deep.test(bucket.value()))) {
                 return true;
             }
@@ -429,7 +429,7 @@ public final class BackupCheck implements AutoCloseable {
      */
     private boolean hasNamespace(Target target, boolean deep) throws CloudException {
         Optional<RemoteObject> own = maker.lastNamespaceBackup(target);
-        StoredBackups stored = StoredBackups.in(target.store(), BackupKeys.namespaceFolder(cluster));
+        StoredBackups stored = StoredBackups.list(target.store(), BackupKeys.namespaceFolder(cluster));
         Optional<StoredBackups.Entry> newest = stored.newest();
         return newest.isPresent() && isIntact(target,
                 own.filter(made -> nameOf(made).compareTo(newest.get().name()) >= 0)
@@ -441,7 +441,7 @@ public final class BackupCheck implements AutoCloseable {
     private static List<StoredBackups.Entry> chain(Target target, RemoteObject backup, StoredBackups stored) {
         List<StoredBackups.Entry> chain = stored.chain(nameOf(backup));
         return !chain.isEmpty() && chain.getLast().length() == backup.length() && stored.all().stream()
-                .anyMatch(entry -> entry.ref().equals(target.exact(backup))) ? chain : List.of();
+                .anyMatch(entry -> entry.ref().equals(target.exactRef(backup))) ? chain : List.of();
     }
 
     private static BackupName nameOf(RemoteObject backup) {

@@ -18,7 +18,7 @@ public record BackupContent(Optional<EncryptionKey> key, InlineObjects inline) {
      * Full backups repeat at this interval, because an increment does not add the bytes of an object whose hold has
      * ended by time or tag.
      */
-    private static final Duration HOLDS_AGAIN = Duration.ofDays(7);
+    private static final Duration HOLD_REFRESH_INTERVAL = Duration.ofDays(7);
 
     @FunctionalInterface
     public interface InlineRule {
@@ -29,24 +29,24 @@ public record BackupContent(Optional<EncryptionKey> key, InlineObjects inline) {
         return new ContainerBackups.Chain(marks, key.map(EncryptionKey::id), inline.label());
     }
 
-    boolean isThatOf(Recorded backup) {
+    boolean matches(Recorded backup) {
         return backup.chain().equals(Optional.of(chain(backup.marks())));
     }
 
-    boolean hasInlineOf(Recorded backup) {
+    boolean matchesInlineObjects(Recorded backup) {
         return backup.chain().flatMap(ContainerBackups.Chain::inline).equals(inline.label());
     }
 
     /** Whether a full backup is due although nothing has changed. A base keeps the bytes of objects that its increments delete. */
-    boolean outdates(List<StoredBackups.Entry> chain, Instant now, Instant horizon) {
+    boolean requiresFullBackup(List<StoredBackups.Entry> chain, Instant now, Instant horizon) {
         if (chain.getLast().name().isMisdated(now)) {
             return true;
         }
-        Instant base = chain.getFirst().name().made();
+        Instant base = chain.getFirst().name().createdAt();
         return switch (inline) {
             case InlineObjects.None _ -> false;
             case InlineObjects.All _ -> chain.size() > 1 && base.isBefore(horizon);
-            case InlineObjects.Unheld _ -> base.plus(HOLDS_AGAIN).isBefore(now);
+            case InlineObjects.Unheld _ -> base.plus(HOLD_REFRESH_INTERVAL).isBefore(now);
         };
     }
 }

@@ -22,11 +22,11 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.encryption.EncryptedSource;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
-import io.spillway.tier.proof.Proofs;
+import io.spillway.tier.proof.RemoteVerifier;
 import io.spillway.tier.target.Target;
 
 /** The backups of one file in one target. */
-record BackupFolder(Target target, String folder, Failpoints failpoints, LockedBackups locked, Instant horizon) {
+record BackupFolder(Target target, String folder, Failpoints failpoints, LockedBackups locked, Instant retentionCutoff) {
 
     /** Fails if the file has had another owner since it was copied. */
     interface Fence {
@@ -34,12 +34,12 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
     }
 
     /** The outcome of pruning older backups. */
-    sealed interface Pruned {
-        record Nothing() implements Pruned {}
+    sealed interface PruneResult {
+        record Nothing() implements PruneResult {}
 
-        record Removed() implements Pruned {}
+        record Removed() implements PruneResult {}
 
-        record Kept(CloudException why) implements Pruned {}
+        record Kept(CloudException why) implements PruneResult {}
     }
 
     /**
@@ -47,7 +47,7 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
      *
      * @param before the earlier backups, newest first, which saves a second listing
      */
-    record Sent(RemoteObject remote, StoredBackups before) {}
+    record UploadedBackup(RemoteObject remote, StoredBackups before) {}
 
     /**
      * Uploads and verifies a backup, after checking that we still own the target: a replaced node must not prune its
@@ -56,12 +56,12 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
      * @param wanted the name; its term is raised if another node left backups that would sort as newer
      * @param encryption the key; empty for no encryption
      */
-    Sent put(BackupName wanted, CloudSource clear, Optional<EncryptionKey> encryption, Step step, Instant now,
+    UploadedBackup put(BackupName wanted, CloudSource clear, Optional<EncryptionKey> encryption, Step step, Instant now,
             Fence fence)
             throws CloudException, IOException, ObjectStoreException {
         StoredBackups copies;
-        try (var listing = new Overlapped<>(this::copies)) {
-            target.ownership().prove();
+        try (var listing = new BackgroundRequest<>(this::listBackups)) {
+            target.ownership().verify();
             copies = listing.get();
         }
         BackupName inBranch = wanted
@@ -73,22 +73,22 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         }
         // After the listing: a former leader must not name its stale copy above its successor's.
         fence.check();
-        if (name.term() > BackupName.LAST_TERM) {
+        if (name.term() > BackupName.MAX_TERM) {
             throw new IOException(
                     "no backup can be newer than \"" + copies.newest().map(Object::toString).orElse("timeline/branch-*")
                             + "\" in target "
                             + target.name() + ", which Spillway has not made; move it out of the target");
         }
         CloudKey key = BackupKeys.key(folder, name);
-        CloudSource source = encryption.isPresent() ? EncryptedSource.whole(key, clear, encryption.get()) : clear;
+        CloudSource source = encryption.isPresent() ? EncryptedSource.forWholeObject(key, clear, encryption.get()) : clear;
         var upload = new InMemoryUploadJournal();
         failpoints.before(step);
         try {
             StoredObject stored = target.store().put(key, source, PutCondition.ALWAYS, upload);
             failpoints.after(step);
-            RemoteObject remote = target.remote(stored, source.length(), source.crc32c());
-            Proofs.prove(target, remote, () -> source, now);
-            return new Sent(remote, copies);
+            RemoteObject remote = target.toRemoteObject(stored, source.length(), source.crc32c());
+            RemoteVerifier.verify(target, remote, () -> source, now);
+            return new UploadedBackup(remote, copies);
         } catch (CloudException | IOException e) {
             // Backup uploads are never resumed, so cancel this one.
             Optional<UploadId> begun = upload.find();
@@ -100,32 +100,32 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
     }
 
     /** Prunes right after an upload, reusing its listing. */
-    Pruned prune(Sent sent, Step step) throws CloudException {
+    PruneResult prune(UploadedBackup sent, Step step) throws CloudException {
         BackupName name = nameOf(sent.remote());
         // Only an earlier process can leave unfinished uploads, so only the first backup of a term lists them.
         boolean first = sent.before().newest().filter(newest -> newest.name().term() == name.term()).isEmpty();
-        return prune(sent.before().replacedBy(name, horizon), first ? uploadsUpTo(name) : List.of(), step);
+        return prune(sent.before().replacedBy(name, retentionCutoff), first ? uploadsUpTo(name) : List.of(), step);
     }
 
     /**
      * Deletes the backups that this one replaces, and uploads left by a crash. See {@link StoredBackups#replacedBy}.
      *
-     * @return {@link Pruned.Kept} if the target refuses, because of a legal hold or missing permission
+     * @return {@link PruneResult.Kept} if the target refuses, because of a legal hold or missing permission
      */
-    Pruned prune(RemoteObject kept, Step step) throws CloudException {
+    PruneResult prune(RemoteObject kept, Step step) throws CloudException {
         BackupName name = nameOf(kept);
-        return prune(copies().replacedBy(name, horizon), uploadsUpTo(name), step);
+        return prune(listBackups().replacedBy(name, retentionCutoff), uploadsUpTo(name), step);
     }
 
     private BackupName nameOf(RemoteObject copy) {
-        return BackupName.of(target.exact(copy).key())
+        return BackupName.of(target.exactRef(copy).key())
                 .orElseThrow(() -> new IllegalArgumentException(copy.key() + " is not the key of a backup"));
     }
 
-    private Pruned prune(List<ExactRef> replaced, List<UploadId> left, Step step) throws CloudException {
+    private PruneResult prune(List<ExactRef> replaced, List<UploadId> left, Step step) throws CloudException {
         List<ExactRef> old = locked.removable(replaced);
         if ((!old.isEmpty() || !left.isEmpty()) && !target.ownership().holdsDeletions()) {
-            target.ownership().prove();
+            target.ownership().verify();
             failpoints.before(step);
             try {
                 for (UploadId upload : left) {
@@ -133,26 +133,26 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
                 }
                 remove(old);
             } catch (CloudException.AccessDenied | CloudException.Refused e) {
-                return new Pruned.Kept(e);
+                return new PruneResult.Kept(e);
             }
             failpoints.after(step);
-            return new Pruned.Removed();
+            return new PruneResult.Removed();
         }
-        return new Pruned.Nothing();
+        return new PruneResult.Nothing();
     }
 
     /** Whether a restore would take the recorded backup, and could decrypt it. */
-    boolean restores(RemoteObject recorded) throws CloudException, IOException {
-        try (var decrypts = new Overlapped<>(() -> target.reader().canDecrypt(target.exact(recorded).ref()))) {
-            return copies().restores(nameOf(recorded)) && decrypts.get();
+    boolean isRestorable(RemoteObject recorded) throws CloudException, IOException {
+        try (var decrypts = new BackgroundRequest<>(() -> target.reader().canDecrypt(target.exactRef(recorded).ref()))) {
+            return listBackups().isRestorable(nameOf(recorded)) && decrypts.get();
         }
     }
 
     /** Whether a restore would read the recorded backup, and find each file of its chain as it was stored. */
     boolean isIntact(RemoteObject recorded, StoredBackups stored) throws CloudException {
         BackupName name = nameOf(recorded);
-        if (!stored.restores(name) || stored.newest()
-                .filter(entry -> entry.length() == recorded.length() && entry.ref().equals(target.exact(recorded)))
+        if (!stored.isRestorable(name) || stored.newest()
+                .filter(entry -> entry.length() == recorded.length() && entry.ref().equals(target.exactRef(recorded)))
                 .isEmpty()) {
             return false;
         }
@@ -172,8 +172,8 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         }
     }
 
-    StoredBackups copies() throws CloudException {
-        return StoredBackups.in(target.store(), folder);
+    StoredBackups listBackups() throws CloudException {
+        return StoredBackups.list(target.store(), folder);
     }
 
     /**
@@ -190,7 +190,7 @@ record BackupFolder(Target target, String folder, Failpoints failpoints, LockedB
         for (int from = 0; from < copies.size(); from += CloudRemover.MAX_DELETES) {
             List<ExactRef> some = copies.subList(from, Math.min(copies.size(), from + CloudRemover.MAX_DELETES));
             for (Removal removal : target.store().delete(some)) {
-                if (removal instanceof Removal.Failed failed && !locked.explains(target, failed)) {
+                if (removal instanceof Removal.Failed failed && !locked.recordIfLocked(target, failed)) {
                     throw failed.reason();
                 }
             }

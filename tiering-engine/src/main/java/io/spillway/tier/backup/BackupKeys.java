@@ -18,18 +18,18 @@ public final class BackupKeys {
 
     private BackupKeys() {}
 
-    public static String all(ClusterId cluster) {
+    public static String clusterPrefix(ClusterId cluster) {
         return cluster + "/backups/";
     }
 
     /** Returns the key prefix of a container's backups, with a trailing slash. */
     public static String folder(ClusterId cluster, ContainerRef container) {
-        return all(cluster) + container + "/";
+        return clusterPrefix(cluster) + container + "/";
     }
 
     /** Returns the key prefix of namespace backups, which cannot clash with a container reference. */
     public static String namespaceFolder(ClusterId cluster) {
-        return all(cluster) + "namespace/";
+        return clusterPrefix(cluster) + "namespace/";
     }
 
     static CloudKey key(String folder, BackupName name) {

@@ -27,7 +27,7 @@ final class BackupListing {
     BackupListing(Target target, ClusterId cluster) throws CloudException {
         this.target = target;
         this.cluster = cluster;
-        this.uploading = target.openUploads(BackupKeys.all(cluster)).stream()
+        this.uploading = target.openUploads(BackupKeys.clusterPrefix(cluster)).stream()
                 .flatMap(open -> BackupKeys.container(open.upload().key()).stream()).collect(Collectors.toSet());
     }
 
@@ -53,7 +53,7 @@ final class BackupListing {
 
     private boolean hasMore() throws CloudException {
         while (page.isEmpty() && next.isPresent()) {
-            Listing listing = target.store().list(BackupKeys.all(cluster), next.get(), CloudRemover.MAX_DELETES);
+            Listing listing = target.store().list(BackupKeys.clusterPrefix(cluster), next.get(), CloudRemover.MAX_DELETES);
             page.addAll(listing.items());
             next = listing.next();
         }

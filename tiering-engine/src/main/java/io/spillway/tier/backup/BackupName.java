@@ -23,7 +23,7 @@ import io.spillway.cloud.api.CloudKey;
 public record BackupName(long sequence, long term, long millis,
         Optional<BackupName> parent) implements Comparable<BackupName> {
     /** A name has room for 18 digits of the term. */
-    static final long LAST_TERM = 999_999_999_999_999_999L;
+    static final long MAX_TERM = 999_999_999_999_999_999L;
     private static final String ID = "([0-8][0-9]{18})-([0-9]{1,18})-([0-9]{1,18})";
     private static final Pattern NAME = Pattern.compile(ID + "\\.(?:sqlite|after-" + ID + ")");
     private static final Comparator<BackupName> ORDER = Comparator.comparingLong(BackupName::term)
@@ -39,7 +39,7 @@ public record BackupName(long sequence, long term, long millis,
         if (!name.matches()) {
             return Optional.empty();
         }
-        return Optional.of(name.group(4) == null ? parse(name, 1) : parse(name, 1).after(parse(name, 4)));
+        return Optional.of(name.group(4) == null ? parse(name, 1) : parse(name, 1).withParent(parse(name, 4)));
     }
 
     private static BackupName parse(Matcher name, int group) {
@@ -47,7 +47,7 @@ public record BackupName(long sequence, long term, long millis,
                 Long.parseLong(name.group(group + 2)));
     }
 
-    BackupName after(BackupName other) {
+    BackupName withParent(BackupName other) {
         return new BackupName(sequence, term, millis,
                 Optional.of(new BackupName(other.sequence, other.term, other.millis)));
     }
@@ -71,18 +71,18 @@ public record BackupName(long sequence, long term, long millis,
                 : millis > other.millis;
     }
 
-    public Instant made() {
+    public Instant createdAt() {
         return Instant.ofEpochMilli(millis);
     }
 
     /** Whether a clock that was ahead has dated it. The clocks of healthy nodes differ by less than a minute. */
     public boolean isMisdated(Instant now) {
-        return made().isAfter(now.plus(Duration.ofMinutes(1)));
+        return createdAt().isAfter(now.plus(Duration.ofMinutes(1)));
     }
 
     /** The day on which it was made, in UTC. */
     LocalDate day() {
-        return LocalDate.ofInstant(made(), ZoneOffset.UTC);
+        return LocalDate.ofInstant(createdAt(), ZoneOffset.UTC);
     }
 
     @Override

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param bytes the bytes uploaded, including the namespace
  * @param failures the containers that failed, ordered by reference
  */
-public record BackupReport(String target, long sent, long unchanged, long bytes, List<Failure> failures, End end) {
+public record BackupReport(String target, long sent, long unchanged, long bytes, List<Failure> failures, Outcome end) {
     public BackupReport {
         failures = List.copyOf(failures);
     }
@@ -19,27 +19,27 @@ public record BackupReport(String target, long sent, long unchanged, long bytes,
     /** A container whose backup failed, identified by name if that is known. */
     public record Failure(String bucket, String reason) {}
 
-    public sealed interface End {
+    public sealed interface Outcome {
         /** Every container was processed, and the namespace was backed up. */
-        record Reached() implements End {}
+        record Completed() implements Outcome {}
 
         /** A failure of the target or the namespace file stopped the run. Backups already uploaded remain. */
-        record Stopped(String reason) implements End {}
+        record Stopped(String reason) implements Outcome {}
     }
 
     /** Returns why the backup is incomplete, if it is. */
     public Optional<String> problem() {
         return switch (end) {
-            case End.Stopped(String reason) -> Optional.of(reason);
-            case End.Reached _ when failures.isEmpty() -> Optional.empty();
-            case End.Reached _ -> Optional.of("bucket %s could not be copied%s: %s".formatted(
+            case Outcome.Stopped(String reason) -> Optional.of(reason);
+            case Outcome.Completed _ when failures.isEmpty() -> Optional.empty();
+            case Outcome.Completed _ -> Optional.of("bucket %s could not be copied%s: %s".formatted(
                     failures.getFirst().bucket(),
                     failures.size() == 1 ? "" : ", nor could " + (failures.size() - 1) + " more",
                     failures.getFirst().reason()));
         };
     }
 
-    public boolean complete() {
-        return failures.isEmpty() && end instanceof End.Reached;
+    public boolean isComplete() {
+        return failures.isEmpty() && end instanceof Outcome.Completed;
     }
 }

@@ -19,14 +19,14 @@ import org.slf4j.LoggerFactory;
 public record BackupsAfterMoves(ContainerBackups containers, BackupMaker maker, Targets targets,
         TargetCircuitBreaker breaker) {
     /** Balancing goes on for hours, and each round costs a backup of each bucket that it has touched. */
-    public static final Duration EVERY = Duration.ofMinutes(5);
+    public static final Duration INTERVAL = Duration.ofMinutes(5);
     private static final Logger LOG = LoggerFactory.getLogger(BackupsAfterMoves.class);
 
     public void run() {
         for (ContainerRef bucket : List.copyOf(containers.outdatedByMoves())) {
             containers.outdatedByMoves().remove(bucket);
             try {
-                for (ContainerBackups.Recorded backup : containers.recorded(bucket)) {
+                for (ContainerBackups.Recorded backup : containers.latestBackups(bucket)) {
                     Optional<Target> target = targets.find(backup.object().target());
                     if (target.isPresent() && !backup.complete()) {
                         renew(bucket, target.get());

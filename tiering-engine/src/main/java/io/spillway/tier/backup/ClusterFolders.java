@@ -19,7 +19,7 @@ import io.spillway.cluster.api.name.ClusterId;
 public final class ClusterFolders {
     private static final Pattern FOLDER = Pattern.compile("([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})/.+");
     /** Only the first key of a folder is needed; the rest of a page passes over foreign objects. */
-    private static final int PAGE = 100;
+    private static final int PAGE_SIZE = 100;
 
     private ClusterFolders() {}
 
@@ -29,20 +29,20 @@ public final class ClusterFolders {
     }
 
     /** Lists the other clusters in a target, with about one request per top-level folder. */
-    public static List<ClusterId> besides(ClusterId own, CloudReader target) throws CloudException {
+    public static List<ClusterId> listOtherClusters(ClusterId own, CloudReader target) throws CloudException {
         Set<ClusterId> found = new LinkedHashSet<>();
         Optional<ListCursor> at = Optional.of(ListCursor.START);
         while (at.isPresent()) {
-            Listing page = target.list("", at.get(), PAGE);
+            Listing page = target.list("", at.get(), PAGE_SIZE);
             page.items().forEach(item -> of(item.key()).ifPresent(found::add));
             at = page.next().flatMap(
-                    next -> page.items().isEmpty() ? Optional.of(next) : skip(page.items().getLast().key(), next));
+                    next -> page.items().isEmpty() ? Optional.of(next) : skipFolder(page.items().getLast().key(), next));
         }
         found.remove(own);
         return List.copyOf(found);
     }
 
-    private static Optional<ListCursor> skip(CloudKey last, ListCursor next) {
+    private static Optional<ListCursor> skipFolder(CloudKey last, ListCursor next) {
         int slash = last.value().indexOf('/');
         if (last.value().charAt(0) > 'f') {
             return Optional.empty();

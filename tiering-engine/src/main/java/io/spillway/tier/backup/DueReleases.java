@@ -17,28 +17,28 @@ import io.spillway.cluster.api.transition.Intent.IntentId;
  */
 final class DueReleases {
     /** A backup this small uploads in a second or two, so it is never deferred. */
-    private static final long SMALL = 16 << 20;
-    private static final Duration LONGEST_WAIT = Duration.ofDays(1);
+    private static final long SMALL_BACKUP_BYTES = 16 << 20;
+    private static final Duration MAX_DEFERRAL = Duration.ofDays(1);
     /** Sending this much twice costs less than a wait. */
     private static final long FEW_INLINE_BYTES = 1 << 20;
     /** The wait is short, because the local disks may be filling. */
-    private static final Duration LONGEST_WAIT_FOR_PACKS = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT_FOR_PACKS = Duration.ofMinutes(2);
 
     /** The deferred releases, with at most one entry per large bucket and target. */
-    private final Map<Place, Waiting> waiting = new ConcurrentHashMap<>();
-    private final Set<Place> expedited = ConcurrentHashMap.newKeySet();
+    private final Map<BucketTarget, DeferredReleases> waiting = new ConcurrentHashMap<>();
+    private final Set<BucketTarget> expedited = ConcurrentHashMap.newKeySet();
 
     /** When each bucket with many planned moves began to wait for them. */
     private final Map<ContainerRef, Instant> awaitingPacks = new ConcurrentHashMap<>();
 
-    private record Place(ContainerRef container, String target) {}
+    private record BucketTarget(ContainerRef container, String target) {}
 
     /**
      * The releasable bytes found so far by a scan of open intents in ID order.
      *
      * @param last the last intent counted
      */
-    private record Waiting(IntentId last, long bytes) {}
+    private record DeferredReleases(IntentId last, long bytes) {}
 
     /**
      * Returns whether these releases, plus earlier ones of the same scan, justify a backup.
@@ -47,27 +47,27 @@ final class DueReleases {
      * @param former the length of the previous backup
      * @param made when that backup was made
      */
-    boolean areWorth(ContainerRef container, String target, List<Intent> due, long former, Instant made, Instant now) {
-        var place = new Place(container, target);
-        if (!expedited.remove(place) && former > SMALL && made.plus(LONGEST_WAIT).isAfter(now)) {
-            Waiting met = waiting.compute(place, (_, before) -> new Waiting(due.getLast().id(),
-                    bytes(due) + (before != null && isBehind(before.last, due) ? before.bytes : 0)));
-            if (met.bytes < former) {
+    boolean justifyBackup(ContainerRef container, String target, List<Intent> due, long former, Instant made, Instant now) {
+        var key = new BucketTarget(container, target);
+        if (!expedited.remove(key) && former > SMALL_BACKUP_BYTES && made.plus(MAX_DEFERRAL).isAfter(now)) {
+            DeferredReleases deferred = waiting.compute(key, (_, before) -> new DeferredReleases(due.getLast().id(),
+                    bytes(due) + (before != null && startsAfter(before.last, due) ? before.bytes : 0)));
+            if (deferred.bytes < former) {
                 return false;
             }
         }
-        waiting.remove(place);
+        waiting.remove(key);
         return true;
     }
 
     /** Returns whether a backup should wait, for a limited time, until planned moves have packed inline objects. */
-    boolean awaitPacks(ContainerRef container, long unpackedBytes, Instant now) {
+    boolean shouldWaitForPacks(ContainerRef container, long unpackedBytes, Instant now) {
         if (unpackedBytes <= FEW_INLINE_BYTES) {
             awaitingPacks.remove(container);
             return false;
         }
         return Duration.between(awaitingPacks.computeIfAbsent(container, _ -> now), now).abs()
-                .compareTo(LONGEST_WAIT_FOR_PACKS) < 0;
+                .compareTo(MAX_WAIT_FOR_PACKS) < 0;
     }
 
     /** Grants one backup to each bucket whose releases wait for one. */
@@ -76,7 +76,7 @@ final class DueReleases {
         awaitingPacks.replaceAll((_, _) -> Instant.EPOCH);
     }
 
-    private static boolean isBehind(IntentId last, List<Intent> due) {
+    private static boolean startsAfter(IntentId last, List<Intent> due) {
         return last.value().compareTo(due.getFirst().id().value()) < 0;
     }
 

@@ -14,7 +14,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.line.meter.Work;
-import io.spillway.tier.backup.BackupReport.End;
+import io.spillway.tier.backup.BackupReport.Outcome;
 import io.spillway.tier.backup.BackupReport.Failure;
 import io.spillway.tier.target.Target;
 
@@ -23,25 +23,25 @@ import io.spillway.tier.target.Target;
  * instance serves one run on one thread.
  */
 public final class FullBackup {
-    private static final int PAGE = 200;
+    private static final int PAGE_SIZE = 200;
     /** A small bucket's backup is mostly round trips. Each may hold a MiB of memory. */
-    private static final int AT_ONCE = 16;
+    private static final int MAX_CONCURRENT_BACKUPS = 16;
 
     private final ContainerBackups containers;
     private final BackupMaker maker;
     private final Target target;
-    private final Consumer<BackupReport> soFar;
+    private final Consumer<BackupReport> progressListener;
     private final List<Failure> failures = new ArrayList<>();
     /** The running backups. Each returns an update to the report, which the main thread applies in order. */
-    private final Queue<Overlapped<Runnable>> running = new ArrayDeque<>();
+    private final Queue<BackgroundRequest<Runnable>> running = new ArrayDeque<>();
     private long sent;
     private long unchanged;
     private long bytes;
-    private long unseen;
+    private long remainingContainers;
 
-    /** @param soFar receives the report after each container */
-    public FullBackup(ContainerBackups containers, BackupMaker maker, Target target, Consumer<BackupReport> soFar) {
-        this.soFar = soFar;
+    /** @param progressListener receives the report after each container */
+    public FullBackup(ContainerBackups containers, BackupMaker maker, Target target, Consumer<BackupReport> progressListener) {
+        this.progressListener = progressListener;
         this.containers = containers;
         this.maker = maker;
         this.target = target;
@@ -49,52 +49,52 @@ public final class FullBackup {
 
     /** Runs the backup. An unreadable container is reported and skipped; a target failure ends the run. */
     public BackupReport run() {
-        return report(end());
+        return report(backUpAll());
     }
 
-    private BackupReport report(End end) {
+    private BackupReport report(Outcome end) {
         return new BackupReport(target.name(), sent, unchanged, bytes, failures, end);
     }
 
-    private End end() {
+    private Outcome backUpAll() {
         try {
             BackupListing listing = maker.listing(target);
-            List<ContainerRef> page = containers.containers(Optional.empty(), PAGE);
-            unseen = countFrom(page);
+            List<ContainerRef> page = containers.containers(Optional.empty(), PAGE_SIZE);
+            remainingContainers = countFrom(page);
             while (!page.isEmpty()) {
                 for (ContainerRef container : page) {
-                    container(container, listing);
-                    unseen--;
+                    startContainerBackup(container, listing);
+                    remainingContainers--;
                 }
-                page = containers.containers(Optional.of(page.getLast()), PAGE);
+                page = containers.containers(Optional.of(page.getLast()), PAGE_SIZE);
             }
             awaitAllBut(0);
             if (failures.isEmpty() && NamespaceName.DEFAULT.contains(target.name())) {
-                maker.allMade();
+                maker.clearBucketAlarms();
             }
-            arrived(maker.backUpNamespace(target).object().length());
-            return new End.Reached();
+            recordUploadedBytes(maker.backUpNamespace(target).object().length());
+            return new Outcome.Completed();
         } catch (CloudException | IOException | ObjectStoreException e) {
-            return new End.Stopped(String.valueOf(e.getMessage()));
+            return new Outcome.Stopped(String.valueOf(e.getMessage()));
         } finally {
-            running.forEach(Overlapped::close);
+            running.forEach(BackgroundRequest::close);
         }
     }
 
-    private void container(ContainerRef container, BackupListing listing) throws CloudException, IOException {
+    private void startContainerBackup(ContainerRef container, BackupListing listing) throws CloudException, IOException {
         try {
             if (!maker.belongsIn(target, container)) {
                 return;
             }
             if (target.members().size() == 1 && maker.isUpToDate(container, target, listing)) {
                 unchanged++;
-                soFar.accept(report(new End.Reached()));
+                progressListener.accept(report(new Outcome.Completed()));
             } else {
-                awaitAllBut(AT_ONCE - 1);
-                running.add(new Overlapped<>(() -> backUp(container)));
+                awaitAllBut(MAX_CONCURRENT_BACKUPS - 1);
+                running.add(new BackgroundRequest<>(() -> backUp(container)));
             }
         } catch (ObjectStoreException e) {
-            failed(container, e);
+            recordFailure(container, e);
         }
     }
 
@@ -105,18 +105,18 @@ public final class FullBackup {
                     : maker.backUp(container, target);
             return () -> count(backup);
         } catch (ObjectStoreException e) {
-            return () -> failed(container, e);
+            return () -> recordFailure(container, e);
         }
     }
 
     private void awaitAllBut(int left) throws CloudException, IOException {
         while (running.size() > left) {
             running.remove().get().run();
-            soFar.accept(report(new End.Reached()));
+            progressListener.accept(report(new Outcome.Completed()));
         }
     }
 
-    private void failed(ContainerRef container, ObjectStoreException e) {
+    private void recordFailure(ContainerRef container, ObjectStoreException e) {
         // A lost bucket has its own alarm, and no retry would help.
         if (!(e instanceof ObjectStoreException.Damaged damaged && damaged.isLostBucket())) {
             failures.add(new Failure(maker.name(container), String.valueOf(e.getMessage())));
@@ -127,7 +127,7 @@ public final class FullBackup {
         switch (backup) {
             case Backup.Sent(var object) -> {
                 sent++;
-                arrived(object.length());
+                recordUploadedBytes(object.length());
             }
             case Backup.Unchanged _ -> unchanged++;
         }
@@ -135,16 +135,16 @@ public final class FullBackup {
 
     private long countFrom(List<ContainerRef> first) throws ObjectStoreException {
         long count = first.size();
-        for (List<ContainerRef> page = first; page.size() == PAGE; count += page.size()) {
-            page = containers.containers(Optional.of(page.getLast()), PAGE);
+        for (List<ContainerRef> page = first; page.size() == PAGE_SIZE; count += page.size()) {
+            page = containers.containers(Optional.of(page.getLast()), PAGE_SIZE);
         }
         return count;
     }
 
     /** A backup's size is known only once it is made, so the remaining buckets count as the average so far. */
-    private void arrived(long length) {
+    private void recordUploadedBytes(long length) {
         bytes += length;
-        Work.arrived(0, length);
-        Work.expect(bytes / Math.max(1, sent + unchanged) * (unseen + running.size()));
+        Work.recordCompleted(0, length);
+        Work.setRemainingBytes(bytes / Math.max(1, sent + unchanged) * (remainingContainers + running.size()));
     }
 }

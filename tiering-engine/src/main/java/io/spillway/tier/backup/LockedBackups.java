@@ -15,7 +15,7 @@ import io.spillway.tier.target.Target;
 /** Remembers old backups that a target has locked, so that their deletion is not retried before the lock expires. */
 final class LockedBackups {
     /** This covers years of a few locked backups a day. Deletions beyond it are simply retried. */
-    private static final int REMEMBERED = 20_000;
+    private static final int MAX_ENTRIES = 20_000;
 
     private final InstantSource time;
     private final Map<ExactRef, Instant> locked = new ConcurrentHashMap<>();
@@ -31,14 +31,14 @@ final class LockedBackups {
     }
 
     /** Returns whether a retention lock caused this refusal, and remembers the lock. */
-    boolean explains(Target target, Removal.Failed refusal) throws CloudException {
+    boolean recordIfLocked(Target target, Removal.Failed refusal) throws CloudException {
         if (!(refusal.reason() instanceof CloudException.AccessDenied
                 || refusal.reason() instanceof CloudException.Refused)) {
             return false;
         }
         Optional<Instant> until = target.store().recorded(refusal.ref().ref()).lockedUntil()
                 .filter(end -> end.isAfter(time.instant()) && !end.equals(Instant.MAX));
-        until.filter(_ -> locked.size() < REMEMBERED).ifPresent(end -> locked.put(refusal.ref(), end));
+        until.filter(_ -> locked.size() < MAX_ENTRIES).ifPresent(end -> locked.put(refusal.ref(), end));
         return until.isPresent();
     }
 }

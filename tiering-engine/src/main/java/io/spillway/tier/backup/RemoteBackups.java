@@ -38,28 +38,28 @@ final class RemoteBackups {
     }
 
     /** Asks the bucket's leader for a backup; returns empty if this node is that leader. */
-    Optional<Backup> bucket(ContainerRef bucket, Target target) throws ObjectStoreException, CloudException {
+    Optional<Backup> backUpBucketAtLeader(ContainerRef bucket, Target target) throws ObjectStoreException, CloudException {
         try {
             return others.atLeader(bucket, node -> node.backUp(Optional.of(bucket), target.name()));
         } catch (IOException e) {
             // A failing target ends a full backup; a failing group costs only its buckets.
-            target.ownership().prove();
+            target.ownership().verify();
             throw new ObjectStoreException.Unavailable(String.valueOf(e.getMessage()), Duration.ofSeconds(5), e);
         }
     }
 
     /** Asks the root's leader for a namespace backup; returns empty if this node is that leader. */
-    Optional<Backup> namespace(Target target) throws IOException {
+    Optional<Backup> backUpNamespaceAtLeader(Target target) throws IOException {
         return others.atRoot(node -> node.backUp(Optional.empty(), target.name()));
     }
 
     private Backup serve(Optional<ContainerRef> bucket, String name) throws IOException {
-        return peers.work(() -> {
+        return peers.runForPeer(() -> {
             Target target = targets.find(name)
                     .orElseThrow(() -> new IOException("target " + name + " cannot be opened"));
             return bucket.isPresent()
                     ? maker.backUpHere(bucket.get(), target)
-                    : namespaces.computeIfAbsent(name, _ -> new NamespaceBackup()).begunAfter(System.nanoTime(),
+                    : namespaces.computeIfAbsent(name, _ -> new NamespaceBackup()).ensureBackupSince(System.nanoTime(),
                             target);
         });
     }
@@ -69,11 +69,11 @@ final class RemoteBackups {
         private Optional<Backup> last = Optional.empty();
         private long begun;
 
-        synchronized Backup begunAfter(long asked, Target target)
+        synchronized Backup ensureBackupSince(long asked, Target target)
                 throws ObjectStoreException, CloudException, IOException {
             if (last.isEmpty() || begun - asked < 0) {
                 long now = System.nanoTime();
-                last = Optional.of(maker.namespace(target));
+                last = Optional.of(maker.backUpNamespaceLocally(target));
                 begun = now;
             }
             return last.orElseThrow();

@@ -28,14 +28,14 @@ import io.spillway.cloud.api.Listing;
  */
 public record StoredBackups(List<Entry> all) {
     /** The most objects that a restore of one bucket reads. */
-    static final int LONGEST_CHAIN = 16;
+    static final int MAX_CHAIN_LENGTH = 16;
     /** This matches the default grace period of unreferenced remote objects. */
     private static final int DAYS = 7;
     /** With the daily backups, these rules keep at most 40 chains, so that a file's backups fit one listing page. */
     private static final List<Thinning> THINNING = List.of(new Thinning(Duration.ofMinutes(10), 6),
             new Thinning(Duration.ofHours(1), 24));
     /** Damage to a full backup spoils its whole chain, so no chain is continued for longer. */
-    private static final Duration OLDEST_BASE = Duration.ofDays(30);
+    private static final Duration MAX_BASE_AGE = Duration.ofDays(30);
 
     public StoredBackups {
         all = all.stream().sorted(Comparator.comparing(Entry::name).reversed()).toList();
@@ -43,7 +43,7 @@ public record StoredBackups(List<Entry> all) {
 
     /** Keeps the last backup of each of the {@code periods} before that of the newest backup. */
     private record Thinning(Duration period, int periods) {
-        Collection<BackupName> kept(List<BackupName> newestFirst, BackupName newest) {
+        Collection<BackupName> selectRetained(List<BackupName> newestFirst, BackupName newest) {
             Map<Long, BackupName> last = new HashMap<>();
             for (BackupName name : newestFirst) {
                 long age = newest.millis() / period.toMillis() - name.millis() / period.toMillis();
@@ -69,7 +69,7 @@ public record StoredBackups(List<Entry> all) {
         }
     }
 
-    public static StoredBackups in(CloudReader target, String folder) throws CloudException {
+    public static StoredBackups list(CloudReader target, String folder) throws CloudException {
         List<Entry> found = new ArrayList<>();
         target.listAll(folder, CloudRemover.MAX_DELETES).forEach(item -> Entry.of(item).ifPresent(found::add));
         return new StoredBackups(found);
@@ -77,7 +77,7 @@ public record StoredBackups(List<Entry> all) {
 
     /** How long deleted inline objects may stay in a chain's base, and then again in the replaced chain. */
     public static Duration retention(Duration eraseWithin) {
-        return Duration.ofDays(Math.clamp(eraseWithin.toDays() / 3, DAYS, OLDEST_BASE.toDays()));
+        return Duration.ofDays(Math.clamp(eraseWithin.toDays() / 3, DAYS, MAX_BASE_AGE.toDays()));
     }
 
     Optional<Entry> newest() {
@@ -103,7 +103,7 @@ public record StoredBackups(List<Entry> all) {
     }
 
     /** Whether a restore would take this backup: anybody may have emptied the bucket, or written to it. */
-    boolean restores(BackupName name) {
+    boolean isRestorable(BackupName name) {
         return newest().filter(entry -> entry.name.equals(name)).isPresent() && !chain(name).isEmpty();
     }
 
@@ -111,15 +111,15 @@ public record StoredBackups(List<Entry> all) {
      * The part of a chain that the next backup builds on; empty if a full one is due. A chain at its bound gives up its last increments,
      * back to one that is larger than they are together, so that a change is uploaded again only a logarithmic number of times.
      */
-    List<Entry> continued(BackupName last, Instant now) {
+    List<Entry> baseChainForNext(BackupName last, Instant now) {
         List<Entry> chain = chain(last);
-        if (chain.isEmpty() || last.isMisdated(now) || chain.getFirst().name.made().plus(OLDEST_BASE).isBefore(now)
+        if (chain.isEmpty() || last.isMisdated(now) || chain.getFirst().name.createdAt().plus(MAX_BASE_AGE).isBefore(now)
                 || chain.stream().skip(1).mapToLong(Entry::length).sum() > chain.getFirst().length) {
             return List.of();
         }
         int kept = chain.size();
         long merged = 0;
-        while (kept >= LONGEST_CHAIN || kept > 1 && chain.get(kept - 1).length <= merged) {
+        while (kept >= MAX_CHAIN_LENGTH || kept > 1 && chain.get(kept - 1).length <= merged) {
             merged += chain.get(--kept).length;
         }
         return chain.subList(0, kept);
@@ -134,7 +134,7 @@ public record StoredBackups(List<Entry> all) {
      */
     List<ExactRef> replacedBy(BackupName newest, Instant horizon) {
         Optional<BackupName> oldest = all.stream().map(Entry::name)
-                .filter(name -> name.compareTo(newest) <= 0 && name.made().isBefore(horizon)).findFirst();
+                .filter(name -> name.compareTo(newest) <= 0 && name.createdAt().isBefore(horizon)).findFirst();
         Predicate<BackupName> recent = name -> oldest.filter(last -> name.compareTo(last) < 0).isEmpty();
         Set<LocalDate> days = new HashSet<>(Set.of(newest.day()));
         Set<BackupName> needed = new TreeSet<>(newest.parent().stream().toList());
@@ -145,7 +145,7 @@ public record StoredBackups(List<Entry> all) {
                 .filter(recent).ifPresent(needed::add);
         List<BackupName> older = all.stream().map(Entry::name).filter(name -> name.compareTo(newest) < 0).filter(recent)
                 .toList();
-        THINNING.forEach(thinning -> needed.addAll(thinning.kept(older, newest)));
+        THINNING.forEach(thinning -> needed.addAll(thinning.selectRetained(older, newest)));
         List<ExactRef> replaced = new ArrayList<>();
         for (Entry entry : all) {
             if (entry.name.compareTo(newest) >= 0

@@ -34,16 +34,16 @@ import org.slf4j.LoggerFactory;
  * repeatedly. Each pass reads one page of a bucket's packs and makes at most one merge. Not thread-safe.
  */
 public final class PackMerges {
-    /** At a round every 10 seconds, a bucket gets a quarter of {@link #MOST} packs in this time. */
-    public static final Duration EVERY = Duration.ofMinutes(10);
+    /** At a round every 10 seconds, a bucket gets a quarter of {@link #MAX_PACKS_PER_MERGE} packs in this time. */
+    public static final Duration INTERVAL = Duration.ofMinutes(10);
     /** With fewer packs, the merged pack would soon be merged again. */
-    static final int FEWEST = 64;
+    static final int MIN_PACKS_PER_MERGE = 64;
     /** The keys of the packs and their versions must fit one log entry. */
-    private static final int MOST = 256;
+    private static final int MAX_PACKS_PER_MERGE = 256;
     /** A pack is small with less than this fraction of the target's limits. */
-    private static final int FRACTION = 16;
+    private static final int SMALL_PACK_DIVISOR = 16;
     /** To download more from a cloud costs more than the requests of audits that it saves in a year. */
-    private static final long DOWNLOAD = 32 << 10;
+    private static final long MAX_DOWNLOAD_BYTES = 32 << 10;
     private static final Logger LOG = LoggerFactory.getLogger(PackMerges.class);
 
     private final ProtectedBuckets buckets;
@@ -53,7 +53,7 @@ public final class PackMerges {
     private final TargetCircuitBreaker breaker;
     private final InstantSource clock;
     /** The ID of the last pack processed in each protected bucket. */
-    private final Map<ContainerRef, Long> passed = new HashMap<>();
+    private final Map<ContainerRef, Long> cursors = new HashMap<>();
 
     public PackMerges(ProtectedBuckets buckets, RemoteObjects objects, MovePipeline moves, BackupMaker backups,
             TargetCircuitBreaker breaker, InstantSource clock) {
@@ -65,18 +65,18 @@ public final class PackMerges {
         this.clock = clock;
     }
 
-    public synchronized void look() throws ObjectStoreException {
-        List<ProtectedBuckets.Bucket> all = buckets.led(_ -> true);
-        passed.keySet().retainAll(all.stream().map(bucket -> bucket.entry().ref()).collect(Collectors.toSet()));
+    public synchronized void mergeSmallPacks() throws ObjectStoreException {
+        List<ProtectedBuckets.Bucket> all = buckets.ledByThisNode(_ -> true);
+        cursors.keySet().retainAll(all.stream().map(bucket -> bucket.entry().ref()).collect(Collectors.toSet()));
         for (ProtectedBuckets.Bucket bucket : all) {
             Target target = bucket.target();
             try {
                 if (moves.admission().usesPacks(target.name()) && buckets.targets().evacuation(target.name()).isEmpty()
                         && !ObjectStat.isArchive(target.storageClass()) && breaker.admits(target)) {
-                    look(bucket);
+                    mergeSmallPacks(bucket);
                 }
             } catch (CloudException e) {
-                breaker.failed(target, e);
+                breaker.recordFailure(target, e);
             } catch (ObjectStoreException | IOException e) {
                 LOG.warn("Small packs of bucket {} are not merged now; retrying: {}", bucket.entry().name(),
                         e.getMessage());
@@ -84,34 +84,34 @@ public final class PackMerges {
         }
     }
 
-    private void look(ProtectedBuckets.Bucket bucket) throws ObjectStoreException, CloudException, IOException {
+    private void mergeSmallPacks(ProtectedBuckets.Bucket bucket) throws ObjectStoreException, CloudException, IOException {
         ContainerRef container = bucket.entry().ref();
         Target target = bucket.target();
-        List<Held> page = objects.page(container, passed.getOrDefault(container, 0L), RemoteObjects.PAGE);
+        List<Held> page = objects.page(container, cursors.getOrDefault(container, 0L), RemoteObjects.PAGE_SIZE);
         List<Held> small = page.stream().filter(pack -> isSmall(target, pack)).toList();
-        List<Held> group = group(target, small);
-        if (group.size() >= FEWEST || (group.size() > 1 && group.size() < small.size())) {
+        List<Held> group = selectMergeGroup(target, small);
+        if (group.size() >= MIN_PACKS_PER_MERGE || (group.size() > 1 && group.size() < small.size())) {
             // Wait for the minimum storage duration, during which both the old and the new packs would be billed.
             Duration minimum = Duration.ofDays(buckets.policies().price(target.name())
-                    .map(price -> price.there().least().days()).orElse(0));
+                    .map(price -> price.tariff().minimums().days()).orElse(0));
             if (group.getLast().first().at().plus(minimum).isAfter(clock.instant())) {
                 return;
             }
-            target.ownership().prove();
+            target.ownership().verify();
             moves.merge(target, bucket.entry(), contents(container, group),
-                    target.store().identity().isFolder() ? Long.MAX_VALUE : DOWNLOAD);
-            passed.put(container, group.getLast().id());
+                    target.store().identity().isFolder() ? Long.MAX_VALUE : MAX_DOWNLOAD_BYTES);
+            cursors.put(container, group.getLast().id());
             if (bucket.protection().lock()) {
                 // The locks of the old packs run out, so the newest backup must not need them.
                 Instant _ = backups.renew(container, target);
             }
         } else if (group.size() < small.size()) {
-            passed.put(container, group.getLast().id());
+            cursors.put(container, group.getLast().id());
         } else if (!page.isEmpty()) {
             // A few small packs among a page of large ones cost too little to wait for more.
             boolean waits = !small.isEmpty()
-                    && (page.size() < RemoteObjects.PAGE || !small.getFirst().equals(page.getFirst()));
-            passed.put(container, waits ? small.getFirst().id() - 1 : page.getLast().id());
+                    && (page.size() < RemoteObjects.PAGE_SIZE || !small.getFirst().equals(page.getFirst()));
+            cursors.put(container, waits ? small.getFirst().id() - 1 : page.getLast().id());
         }
     }
 
@@ -133,14 +133,14 @@ public final class PackMerges {
 
     private boolean isSmall(Target target, Held pack) {
         PackLimits limits = moves.admission().limits(target.name());
-        return pack.versions() > 0 && pack.versions() <= limits.objects() / FRACTION
-                && pack.object().length() <= limits.bytes() / FRACTION && pack.proof().doubt().isEmpty()
-                && target.own(pack.object()).equals(Optional.of(pack.object())) && name(target, pack).isPresent()
-                && target.canRead(pack.object());
+        return pack.versions() > 0 && pack.versions() <= limits.objects() / SMALL_PACK_DIVISOR
+                && pack.object().length() <= limits.bytes() / SMALL_PACK_DIVISOR && pack.proof().doubt().isEmpty()
+                && target.resolve(pack.object()).equals(Optional.of(pack.object())) && name(target, pack).isPresent()
+                && target.canDecrypt(pack.object());
     }
 
     /** The first packs that fit one together, and have the same encryption key. */
-    private List<Held> group(Target target, List<Held> small) {
+    private List<Held> selectMergeGroup(Target target, List<Held> small) {
         PackLimits limits = moves.admission().limits(target.name());
         long bytes = 0;
         long versions = 0;
@@ -148,7 +148,7 @@ public final class PackMerges {
         for (Held pack : small) {
             bytes += pack.object().length();
             versions += pack.versions();
-            if (count == MOST || bytes > limits.bytes() || versions > limits.objects() || !name(target, pack)
+            if (count == MAX_PACKS_PER_MERGE || bytes > limits.bytes() || versions > limits.objects() || !name(target, pack)
                     .flatMap(PackName::keyId).equals(name(target, small.getFirst()).flatMap(PackName::keyId))) {
                 break;
             }

@@ -29,30 +29,30 @@ import io.spillway.tier.target.Target;
  */
 public final class PackRewrites {
     /** Each rewrite holds a pack in memory. At least two may run, because one may hang. */
-    private static final int AT_ONCE = Hardware.here().scale(2, 8, 1024);
+    private static final int MAX_CONCURRENT_REWRITES = Hardware.detect().poolSize(2, 8, 1024);
     /** With this limit, all early rewrites of a pack together move less than its original size. */
-    private static final double MOST_ALIVE = 0.5;
+    private static final double MAX_LIVE_FRACTION = 0.5;
     /** A folder target has a cost for space and none for requests. */
-    private static final Tariff FOLDER = Tariff.disks(1, "");
+    private static final Tariff FOLDER_TARIFF = Tariff.disks(1, "");
 
     private final MovePipeline moves;
-    private final Supplier<Instant> deadUntil;
+    private final Supplier<Instant> compactionDeadline;
     private final ArchiveRestores restores;
     private final Function<String, Optional<MovePrice>> prices;
     private final Duration grace;
     private final AlarmBook alarms;
-    private final Semaphore places = new Semaphore(AT_ONCE);
+    private final Semaphore slots = new Semaphore(MAX_CONCURRENT_REWRITES);
 
     /**
      * @param restores restores archived packs
      * @param prices the prices by target name
      * @param grace how long a pack is kept after its rewrite
      */
-    public PackRewrites(MovePipeline moves, Supplier<Instant> deadUntil, ArchiveRestores restores,
+    public PackRewrites(MovePipeline moves, Supplier<Instant> compactionDeadline, ArchiveRestores restores,
             Function<String, Optional<MovePrice>> prices,
             Duration grace, AlarmBook alarms) {
         this.moves = moves;
-        this.deadUntil = deadUntil;
+        this.compactionDeadline = compactionDeadline;
         this.restores = restores;
         this.prices = prices;
         this.grace = grace;
@@ -60,19 +60,19 @@ public final class PackRewrites {
     }
 
     /** Returns the compaction deadline for bytes that become dead now. */
-    Instant deadUntil() {
-        return deadUntil.get();
+    Instant compactionDeadline() {
+        return compactionDeadline.get();
     }
 
     /** Whether a pack is mostly dead, and a rewrite now is cheaper than to wait. Never in an archive class, or at unknown prices. */
-    boolean pays(Target target, Worn pack, Instant now) {
-        if (pack.alive() >= MOST_ALIVE
+    boolean isEarlyRewriteCheaper(Target target, Worn pack, Instant now) {
+        if (pack.alive() >= MAX_LIVE_FRACTION
                 || target.members().stream().map(Target::storageClass).anyMatch(ObjectStat::isArchive)) {
             return false;
         }
         boolean isFolder = target.members().stream()
                 .allMatch(member -> member.store().identity().isFolder());
-        return prices.apply(target.name()).map(MovePrice::there).or(() -> Optional.of(FOLDER).filter(_ -> isFolder))
+        return prices.apply(target.name()).map(MovePrice::tariff).or(() -> Optional.of(FOLDER_TARIFF).filter(_ -> isFolder))
                 .filter(tariff -> tariff.rewritePays(pack.note().remote().length(), pack.alive(),
                         Duration.between(pack.stored(), now), Duration.between(now, pack.note().due()), grace))
                 .isPresent();
@@ -84,17 +84,17 @@ public final class PackRewrites {
      * @throws IOException on a failure that is not the target's
      */
     boolean rewrite(Target target, ContainerRef container, RemoteObject pack) throws CloudException, IOException {
-        places.acquireUninterruptibly();
+        slots.acquireUninterruptibly();
         try {
             try {
                 return moves.compact(target, container, pack);
             } catch (CloudException.Archived _) {
-                return restores.prepare(pack) && moves.compact(target, container, pack);
+                return restores.ensureRestored(pack) && moves.compact(target, container, pack);
             }
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         } finally {
-            places.release();
+            slots.release();
         }
     }
 
@@ -102,21 +102,21 @@ public final class PackRewrites {
      * Raises an alarm if a due rewrite fails repeatedly; {@code tier.erase-within} allows some days for retries. A
      * destroyed key raises none, because the dead bytes are then unreadable.
      */
-    void failed(Optional<Target> target, DeadBytes note, String reason) {
+    void reportFailure(Optional<Target> target, DeadBytes note, String reason) {
         if (note.refusal().isPresent()
-                && target.map(known -> known.canRead(note.remote())).orElse(true)) {
-            alarms.raise(alarm(note.remote()), "are due to leave target " + note.remote().target()
+                && target.map(known -> known.canDecrypt(note.remote())).orElse(true)) {
+            alarms.raise(alarmSubject(note.remote()), "are due to leave target " + note.remote().target()
                     + " (tier.erase-within), and the objects beside them cannot be moved out of their pack: " + reason
                     + ". It is tried again each day");
         }
     }
 
     /** Clears the alarm of a pack that has no live objects left. */
-    void emptied(RemoteObject pack) {
-        alarms.clear(alarm(pack));
+    void clearAlarm(RemoteObject pack) {
+        alarms.clear(alarmSubject(pack));
     }
 
-    private static String alarm(RemoteObject pack) {
+    private static String alarmSubject(RemoteObject pack) {
         return "deleted objects in " + pack.key();
     }
 }

@@ -51,16 +51,16 @@ import org.slf4j.LoggerFactory;
  */
 public final class RemoteCollector {
     /** Pairs and unconfigured targets share the thread with this name. */
-    private static final String OTHERS = "*";
-    private static final Duration LOOK = Duration.ofSeconds(1);
-    private static final int CONTAINERS = 100;
-    private static final int NOTES = 500;
+    private static final String OTHER_TARGETS = "*";
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final int CONTAINER_PAGE_SIZE = 100;
+    private static final int NOTE_PAGE_SIZE = 500;
 
     /** Each try reads a whole pack from its target. */
-    private static final Duration REWRITTEN_AGAIN = Duration.ofDays(1);
+    private static final Duration REWRITE_RETRY_DELAY = Duration.ofDays(1);
 
     /** How often to check whether another site has deleted its garbage. */
-    private static final Duration OTHERS_AGAIN = Duration.ofDays(1);
+    private static final Duration OTHER_SITE_RECHECK_DELAY = Duration.ofDays(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(RemoteCollector.class);
 
@@ -74,7 +74,7 @@ public final class RemoteCollector {
     private final InstantSource time;
     private final Failpoints failpoints;
     private final AlarmBook alarms;
-    private final Predicate<String> silent;
+    private final Predicate<String> isUnresponsive;
     /** The collector threads, by target name. */
     private final Map<String, Thread> running = new ConcurrentHashMap<>();
     /** The backups in progress, so that threads do not duplicate one. */
@@ -85,24 +85,24 @@ public final class RemoteCollector {
     /**
      * One collection pass.
      *
-     * @param mine selects the targets to collect
+     * @param targetFilter selects the targets to collect
      * @param removals the deleter for each target's store
      */
-    private record Pass(Instant now, Predicate<String> mine, Map<CloudStore, RemoteRemoval> removals) {}
+    private record Pass(Instant now, Predicate<String> targetFilter, Map<CloudStore, RemoteRemoval> removals) {}
 
     /** The numbers of notes that a pass settled and deferred. */
-    public record Count(int settled, int deferred) {
-        Count plus(Count other) {
-            return new Count(settled + other.settled, deferred + other.deferred);
+    public record CollectionTotals(int settled, int deferred) {
+        CollectionTotals plus(CollectionTotals other) {
+            return new CollectionTotals(settled + other.settled, deferred + other.deferred);
         }
     }
 
-    /** @param silent whether a target is known not to answer */
+    /** @param isUnresponsive whether a target is known not to answer */
     public RemoteCollector(Garbage garbage, BackupMaker backups, PackRewrites rewrites, HistoryLocks locks,
             Targets targets,
-            TargetCircuitBreaker breaker, Predicate<String> silent, CollectSettings settings, InstantSource time,
+            TargetCircuitBreaker breaker, Predicate<String> isUnresponsive, CollectSettings settings, InstantSource time,
             Failpoints failpoints, AlarmBook alarms) {
-        this.silent = silent;
+        this.isUnresponsive = isUnresponsive;
         this.garbage = garbage;
         this.backups = backups;
         this.rewrites = rewrites;
@@ -116,19 +116,19 @@ public final class RemoteCollector {
     }
 
     /** Starts a background collection for each target that has none running. */
-    public void begin() throws ObjectStoreException {
+    public void startCollection() throws ObjectStoreException {
         if (garbage.containersWithGarbage(now(), Optional.empty(), 1).isEmpty()) {
             return;
         }
         Set<String> names = Set.copyOf(targets.names());
-        names.forEach(name -> begin(name, name::equals));
-        begin(OTHERS, name -> !names.contains(name));
+        names.forEach(name -> startCollection(name, name::equals));
+        startCollection(OTHER_TARGETS, name -> !names.contains(name));
     }
 
-    private void begin(String name, Predicate<String> mine) {
+    private void startCollection(String name, Predicate<String> targetFilter) {
         running.computeIfAbsent(name, _ -> Thread.ofPlatform().daemon().name("tiering-garbage-" + name).start(() -> {
             try {
-                Count _ = run(mine);
+                CollectionTotals _ = run(targetFilter);
             } catch (ObjectStoreException e) {
                 LOG.warn("a collection of garbage in target {} ended early: {}", name, e.getMessage());
             } catch (RuntimeException e) {
@@ -140,7 +140,7 @@ public final class RemoteCollector {
     }
 
     /** Interrupts the collections, and waits up to the limit. They resume after the next start. */
-    public void end(Duration limit) throws InterruptedException {
+    public void stop(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         List<Thread> threads = List.copyOf(running.values());
         threads.forEach(Thread::interrupt);
@@ -150,44 +150,44 @@ public final class RemoteCollector {
     }
 
     /** Collects the due garbage of all targets in this thread. */
-    public Count run() throws ObjectStoreException {
+    public CollectionTotals run() throws ObjectStoreException {
         return run(_ -> true);
     }
 
-    private Count run(Predicate<String> mine) throws ObjectStoreException {
-        Pass pass = new Pass(now(), mine, new HashMap<>());
-        var count = new Count(0, 0);
-        List<ContainerRef> page = garbage.containersWithGarbage(pass.now, Optional.empty(), CONTAINERS);
+    private CollectionTotals run(Predicate<String> targetFilter) throws ObjectStoreException {
+        Pass pass = new Pass(now(), targetFilter, new HashMap<>());
+        var count = new CollectionTotals(0, 0);
+        List<ContainerRef> page = garbage.containersWithGarbage(pass.now, Optional.empty(), CONTAINER_PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerRef container : page) {
                 count = count.plus(collectOrWarn(container, pass));
             }
-            page = garbage.containersWithGarbage(pass.now, Optional.of(page.getLast()), CONTAINERS);
+            page = garbage.containersWithGarbage(pass.now, Optional.of(page.getLast()), CONTAINER_PAGE_SIZE);
         }
         return count;
     }
 
-    private Count collectOrWarn(ContainerRef container, Pass pass) throws ObjectStoreException {
+    private CollectionTotals collectOrWarn(ContainerRef container, Pass pass) throws ObjectStoreException {
         try {
             return collect(container, pass);
         } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
             // This container's notes remain, and the pass continues with the others.
             LOG.warn("remote garbage of bucket {} is not collected now: {}", container, e.getMessage());
-            return new Count(0, 0);
+            return new CollectionTotals(0, 0);
         }
     }
 
-    private Count collect(ContainerRef container, Pass pass) throws ObjectStoreException {
-        var count = new Count(0, 0);
+    private CollectionTotals collect(ContainerRef container, Pass pass) throws ObjectStoreException {
+        var count = new CollectionTotals(0, 0);
         Optional<Instant> backedUp = Optional.empty();
         Optional<GarbageNote> after = Optional.empty();
-        List<GarbageNote> page = garbage.remoteDue(container, pass.now, after, NOTES);
+        List<GarbageNote> page = garbage.dueRemoteNotes(container, pass.now, after, NOTE_PAGE_SIZE);
         while (!page.isEmpty()) {
-            boolean wanted = false;
+            boolean needsNewerBackup = false;
             List<GarbageNote> ready = new ArrayList<>();
             for (GarbageNote note : page) {
                 // The cluster removes expired versions, and what that leaves in targets gets notes of its own.
-                if (note instanceof ExpiredVersions || !pass.mine.test(targetOf(note))) {
+                if (note instanceof ExpiredVersions || !pass.targetFilter.test(targetOf(note))) {
                     continue;
                 }
                 if (isPaused(note)) {
@@ -196,22 +196,22 @@ public final class RemoteCollector {
                 }
                 if (isFirstRemoval(note)) {
                     if (backedUp.isEmpty()) {
-                        backedUp = Optional.of(backedUp(container, pass.now));
+                        backedUp = Optional.of(ensureBackupCoverage(container, pass.now));
                     }
                     if (note.due().isAfter(backedUp.get())) {
-                        wanted = true;
+                        needsNewerBackup = true;
                         continue;
                     }
                 }
                 ready.add(note);
             }
-            count = count.plus(workOff(container, ready, pass));
-            if (wanted) {
+            count = count.plus(processNotes(container, ready, pass));
+            if (needsNewerBackup) {
                 // The remaining notes are due even later, and may be very many.
                 return count;
             }
             after = Optional.of(page.getLast());
-            page = garbage.remoteDue(container, pass.now, after, NOTES);
+            page = garbage.dueRemoteNotes(container, pass.now, after, NOTE_PAGE_SIZE);
         }
         return count;
     }
@@ -244,16 +244,16 @@ public final class RemoteCollector {
      * after that time is kept, because a restore would still refer to it. An unreachable target is ignored while
      * another has a backup: deleted data must be erased, and a restore would use the newer backup.
      */
-    private Instant backedUp(ContainerRef container, Instant now) throws ObjectStoreException {
+    private Instant ensureBackupCoverage(ContainerRef container, Instant now) throws ObjectStoreException {
         Optional<Instant> reached = Optional.empty();
         Instant all = now;
-        for (Map.Entry<RemoteObject, Instant> backup : backups.times(container).entrySet()) {
+        for (Map.Entry<RemoteObject, Instant> backup : backups.coveredTimes(container).entrySet()) {
             Optional<Target> target = targets.find(backup.getKey().target())
                     .filter(found -> found.fingerprint().equals(backup.getKey().fingerprint()));
             if (target.isPresent()) {
                 Optional<Instant> made = backup.getValue().plus(settings.renewal()).isAfter(now)
                         ? Optional.of(backup.getValue())
-                        : renewed(container, target.get(), backup.getValue());
+                        : awaitRenewal(container, target.get(), backup.getValue());
                 if (made.isPresent() && (reached.isEmpty() || made.get().isBefore(reached.get()))) {
                     reached = made;
                 }
@@ -264,9 +264,9 @@ public final class RemoteCollector {
     }
 
     /** Renews a backup, and returns the time that it covers; empty if the target is unreachable. */
-    private Optional<Instant> renewed(ContainerRef container, Target target, Instant former)
+    private Optional<Instant> awaitRenewal(ContainerRef container, Target target, Instant former)
             throws ObjectStoreException {
-        if (silent.test(target.name())) {
+        if (isUnresponsive.test(target.name())) {
             // Each backup to an unresponsive target would hold a thread.
             return Optional.empty();
         }
@@ -288,9 +288,9 @@ public final class RemoteCollector {
             });
             return begun;
         });
-        while (!silent.test(target.name())) {
+        while (!isUnresponsive.test(target.name())) {
             try {
-                return made.get(LOOK.toMillis(), TimeUnit.MILLISECONDS);
+                return made.get(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException _) {
                 // Keep waiting, because a large bucket's backup is slow.
             } catch (ExecutionException e) {
@@ -315,7 +315,7 @@ public final class RemoteCollector {
         try {
             return Optional.of(backups.renew(container, target));
         } catch (CloudException e) {
-            breaker.failed(target, e);
+            breaker.recordFailure(target, e);
             return Optional.empty();
         } catch (IOException e) {
             LOG.warn("bucket {} could not be backed up to target {}, so its garbage stays: {}", container,
@@ -327,17 +327,17 @@ public final class RemoteCollector {
     /**
      * Processes due notes. A shared pack is deleted only with its last reference; earlier ones just drop their notes.
      */
-    private Count workOff(ContainerRef container, List<GarbageNote> ready, Pass pass) throws ObjectStoreException {
+    private CollectionTotals processNotes(ContainerRef container, List<GarbageNote> ready, Pass pass) throws ObjectStoreException {
         // Refused notes are included, because bytes that another site kept may be referenced here again.
         Set<Long> shares = ready.stream().filter(RemoteBytes.class::isInstance).map(GarbageNote::id)
                 .collect(Collectors.toSet());
         Set<Long> last = shares.isEmpty()
                 ? Set.of()
-                : garbage.giveUpShares(container, shares, rewrites.deadUntil());
-        Count count = new Count(shares.size() - last.size(), 0);
+                : garbage.releasePackReferences(container, shares, rewrites.compactionDeadline());
+        CollectionTotals count = new CollectionTotals(shares.size() - last.size(), 0);
         for (GarbageNote note : ready) {
             if (!shares.contains(note.id()) || last.contains(note.id())) {
-                count = count.plus(workOff(container, note, pass));
+                count = count.plus(processNotes(container, note, pass));
             }
         }
         for (RemoteObject pack : ready.stream().filter(note -> shares.contains(note.id()) && !last.contains(note.id()))
@@ -350,62 +350,62 @@ public final class RemoteCollector {
     /** Rewrites a pack early if that is cheaper. After a failure, it is still rewritten when its note is due. */
     private void rewriteIfCheaper(ContainerRef container, RemoteObject pack) throws ObjectStoreException {
         Optional<Target> target = targets.find(pack.target()).filter(_ -> targets.evacuation(pack.target()).isEmpty());
-        Optional<Worn> worn = garbage.worn(container, pack);
-        if (target.isPresent() && worn.isPresent() && rewrites.pays(target.get(), worn.get(), now())
-                && finding(pack.target(), pack.fingerprint(),
-                        found -> rewrites.rewrite(found, container, pack)) instanceof Finding.Removed) {
+        Optional<Worn> worn = garbage.packUtilisation(container, pack);
+        if (target.isPresent() && worn.isPresent() && rewrites.isEarlyRewriteCheaper(target.get(), worn.get(), now())
+                && tryRemove(pack.target(), pack.fingerprint(),
+                        found -> rewrites.rewrite(found, container, pack)) instanceof RemovalResult.Removed) {
             settle(container, worn.get().note());
         }
     }
 
-    private Count workOff(ContainerRef container, GarbageNote note, Pass pass) throws ObjectStoreException {
+    private CollectionTotals processNotes(ContainerRef container, GarbageNote note, Pass pass) throws ObjectStoreException {
         Optional<Target> others = targets.findReadOnly(targetOf(note));
         if (others.isPresent()) {
-            return leave(container, note, others.get());
+            return deferToOwningSite(container, note, others.get());
         }
         if (note instanceof RemoteBytes bytes) {
             Optional<Instant> locked = locks.lockedUntil(container, bytes.remote());
             if (locked.isPresent()) {
                 garbage.defer(container, new RemoteBytes(note.id(), locked.get().truncatedTo(ChronoUnit.MILLIS),
                         bytes.remote(), bytes.refusal(), bytes.wayBack(), bytes.moreWaysBack()));
-                return new Count(0, 1);
+                return new CollectionTotals(0, 1);
             }
         }
-        Finding finding = switch (note) {
+        RemovalResult finding = switch (note) {
             case LocalChunks _,ExpiredVersions _ ->
                 throw new IllegalArgumentException("local garbage is collected by the cluster");
-            case RemoteBytes bytes -> finding(bytes.remote().target(), bytes.remote().fingerprint(),
-                    target -> removal(target, pass).object(container, bytes.remote()));
-            case DeadBytes dead -> finding(dead.remote().target(), dead.remote().fingerprint(),
+            case RemoteBytes bytes -> tryRemove(bytes.remote().target(), bytes.remote().fingerprint(),
+                    target -> removal(target, pass).removeObject(container, bytes.remote()));
+            case DeadBytes dead -> tryRemove(dead.remote().target(), dead.remote().fingerprint(),
                     target -> rewrites.rewrite(target, container, dead.remote()));
-            case RemoteAttempt attempt -> finding(attempt.target(), attempt.fingerprint(),
-                    target -> removal(target, pass).attempt(attempt));
+            case RemoteAttempt attempt -> tryRemove(attempt.target(), attempt.fingerprint(),
+                    target -> removal(target, pass).removeAttempt(attempt));
         };
         Instant now = now();
         Optional<GarbageNote> later = switch (note) {
             case LocalChunks _,ExpiredVersions _ -> Optional.empty();
-            case RemoteBytes bytes -> later(bytes, finding, now);
-            case DeadBytes dead -> later(dead, finding, now);
-            case RemoteAttempt attempt -> later(attempt, finding, now);
+            case RemoteBytes bytes -> rescheduleNote(bytes, finding, now);
+            case DeadBytes dead -> rescheduleNote(dead, finding, now);
+            case RemoteAttempt attempt -> rescheduleNote(attempt, finding, now);
         };
         if (later.isPresent()) {
             failpoints.before(Step.DEFER);
             garbage.defer(container, later.get());
             failpoints.after(Step.DEFER);
-            return new Count(0, 1);
+            return new CollectionTotals(0, 1);
         }
         settle(container, note);
-        return new Count(1, 0);
+        return new CollectionTotals(1, 0);
     }
 
     private void settle(ContainerRef container, GarbageNote note) throws ObjectStoreException {
         failpoints.before(Step.SETTLE);
-        garbage.settle(container, List.of(note.id()));
+        garbage.removeNotes(container, List.of(note.id()));
         failpoints.after(Step.SETTLE);
         if (note instanceof DeadBytes dead) {
-            rewrites.emptied(dead.remote());
+            rewrites.clearAlarm(dead.remote());
         } else if (note instanceof RemoteBytes bytes) {
-            rewrites.emptied(bytes.remote());
+            rewrites.clearAlarm(bytes.remote());
         }
     }
 
@@ -413,12 +413,12 @@ public final class RemoteCollector {
      * Defers a note whose target belongs to another site, which deletes the bytes. The note stays until then, in case
      * that site is lost.
      */
-    private Count leave(ContainerRef container, GarbageNote note, Target others) throws ObjectStoreException {
+    private CollectionTotals deferToOwningSite(ContainerRef container, GarbageNote note, Target others) throws ObjectStoreException {
         if (note instanceof RemoteBytes bytes && isGone(others, bytes.remote())) {
-            garbage.settle(container, List.of(note.id()));
-            return new Count(1, 0);
+            garbage.removeNotes(container, List.of(note.id()));
+            return new CollectionTotals(1, 0);
         }
-        Instant later = now().plus(OTHERS_AGAIN);
+        Instant later = now().plus(OTHER_SITE_RECHECK_DELAY);
         garbage.defer(container, switch (note) {
             case LocalChunks _,ExpiredVersions _ ->
                 throw new IllegalArgumentException("local garbage is collected by the cluster");
@@ -426,15 +426,15 @@ public final class RemoteCollector {
                 new RemoteBytes(note.id(), later, bytes.remote(), Optional.empty(), bytes.wayBack(),
                         bytes.moreWaysBack());
             case DeadBytes dead -> new DeadBytes(note.id(), later, dead.remote(), Optional.empty());
-            case RemoteAttempt attempt -> later(attempt, later, Optional.empty(), Optional.empty());
+            case RemoteAttempt attempt -> rescheduleNote(attempt, later, Optional.empty(), Optional.empty());
         });
-        return new Count(0, 1);
+        return new CollectionTotals(0, 1);
     }
 
     /** Returns whether the object is absent from a target whose owner marker is readable. */
     private static boolean isGone(Target target, RemoteObject remote) {
         try {
-            StoredObject _ = target.store().recorded(target.exact(remote).ref());
+            StoredObject _ = target.store().recorded(target.exactRef(remote).ref());
             return false;
         } catch (CloudException.NotFound _) {
             try {
@@ -453,98 +453,98 @@ public final class RemoteCollector {
     }
 
     /** The result of deleting a note's bytes. */
-    private sealed interface Finding {
+    private sealed interface RemovalResult {
         /** The object was already absent. */
-        record Absent() implements Finding {}
+        record Absent() implements RemovalResult {}
 
-        record Removed() implements Finding {}
+        record Removed() implements RemovalResult {}
 
-        record Failed(String reason) implements Finding {}
+        record Failed(String reason) implements RemovalResult {}
     }
 
     @FunctionalInterface
-    private interface Removing {
+    private interface RemovalAction {
         /** Returns whether anything was deleted. */
         boolean remove(Target target) throws CloudException, IOException;
     }
 
-    private Finding finding(String name, String fingerprint, Removing removing) {
+    private RemovalResult tryRemove(String name, String fingerprint, RemovalAction removing) {
         Optional<Target> target = targets.find(name);
         if (target.isEmpty()) {
-            return new Finding.Failed("target " + name + " does not exist; add it again so that its garbage can be collected");
+            return new RemovalResult.Failed("target " + name + " does not exist; add it again so that its garbage can be collected");
         }
         if (!target.get().fingerprint().equals(fingerprint)) {
-            return new Finding.Failed("target " + name
+            return new RemovalResult.Failed("target " + name
                     + " has another identity than the one that holds these bytes; add the former one under a name");
         }
         if (!breaker.admits(target.get())) {
-            return new Finding.Failed("target " + name + " is paused");
+            return new RemovalResult.Failed("target " + name + " is paused");
         }
         try {
             // Absence counts as deletion only after the target's identity is verified.
-            target.get().ownership().prove();
+            target.get().ownership().verify();
             boolean found = removing.remove(target.get());
-            breaker.answered(target.get());
-            alarms.clear(alarm(name));
-            return found ? new Finding.Removed() : new Finding.Absent();
+            breaker.recordResponse(target.get());
+            alarms.clear(alarmSubject(name));
+            return found ? new RemovalResult.Removed() : new RemovalResult.Absent();
         } catch (CloudException.Unavailable | CloudException.OutcomeUnknown e) {
-            breaker.failed(target.get(), e);
-            return new Finding.Failed(String.valueOf(e.getMessage()));
+            breaker.recordFailure(target.get(), e);
+            return new RemovalResult.Failed(String.valueOf(e.getMessage()));
         } catch (CloudException e) {
             // A lock or a missing permission to remove concerns this note; moves to the target go on.
-            alarms.raise(alarm(name), "cannot be removed, and are paid for until they can: " + e.getMessage());
-            return new Finding.Failed(String.valueOf(e.getMessage()));
+            alarms.raise(alarmSubject(name), "cannot be removed, and are paid for until they can: " + e.getMessage());
+            return new RemovalResult.Failed(String.valueOf(e.getMessage()));
         } catch (IOException e) {
-            return new Finding.Failed(String.valueOf(e.getMessage()));
+            return new RemovalResult.Failed(String.valueOf(e.getMessage()));
         }
     }
 
-    private static String alarm(String target) {
+    private static String alarmSubject(String target) {
         return "deleted objects in target " + target;
     }
 
-    private Optional<GarbageNote> later(RemoteBytes note, Finding finding, Instant now) {
+    private Optional<GarbageNote> rescheduleNote(RemoteBytes note, RemovalResult finding, Instant now) {
         return switch (finding) {
-            case Finding.Absent _,Finding.Removed _ -> Optional.empty();
+            case RemovalResult.Absent _,RemovalResult.Removed _ -> Optional.empty();
             // Drop the rollback location, because the bytes may be gone.
-            case Finding.Failed(String reason) -> Optional
+            case RemovalResult.Failed(String reason) -> Optional
                     .of(new RemoteBytes(note.id(), now.plus(settings.retry()), note.remote(), Optional.of(reason),
                             Optional.empty()));
         };
     }
 
-    private Optional<GarbageNote> later(DeadBytes note, Finding finding, Instant now) {
+    private Optional<GarbageNote> rescheduleNote(DeadBytes note, RemovalResult finding, Instant now) {
         Optional<String> reason = switch (finding) {
-            case Finding.Removed _ -> Optional.empty();
-            case Finding.Absent _ -> Optional.of("not all of its live objects are in a new pack yet");
-            case Finding.Failed(String why) -> Optional.of(why);
+            case RemovalResult.Removed _ -> Optional.empty();
+            case RemovalResult.Absent _ -> Optional.of("not all of its live objects are in a new pack yet");
+            case RemovalResult.Failed(String why) -> Optional.of(why);
         };
-        if (finding instanceof Finding.Failed(String why)) {
-            rewrites.failed(targets.find(note.remote().target()).filter(found -> found.own(note.remote()).isPresent()),
+        if (finding instanceof RemovalResult.Failed(String why)) {
+            rewrites.reportFailure(targets.find(note.remote().target()).filter(found -> found.resolve(note.remote()).isPresent()),
                     note, why);
         }
-        return reason.map(why -> new DeadBytes(note.id(), now.plus(REWRITTEN_AGAIN), note.remote(), reason));
+        return reason.map(why -> new DeadBytes(note.id(), now.plus(REWRITE_RETRY_DELAY), note.remote(), reason));
     }
 
-    private Optional<GarbageNote> later(RemoteAttempt note, Finding finding, Instant now) {
+    private Optional<GarbageNote> rescheduleNote(RemoteAttempt note, RemovalResult finding, Instant now) {
         return switch (finding) {
-            case Finding.Absent _ when note.absentSince().isPresent()
+            case RemovalResult.Absent _ when note.absentSince().isPresent()
                     && note.absentSince().get().plus(settings.longestUpload()).isBefore(now) ->
                 Optional.empty();
-            case Finding.Absent _ -> {
+            case RemovalResult.Absent _ -> {
                 Instant since = note.absentSince().orElse(now);
                 // Add a millisecond, because settling requires strictly more than the longest upload.
-                yield Optional.of(later(note, since.plus(settings.longestUpload()).plusMillis(1), Optional.of(since),
+                yield Optional.of(rescheduleNote(note, since.plus(settings.longestUpload()).plusMillis(1), Optional.of(since),
                         Optional.empty()));
             }
-            case Finding.Removed _ -> Optional.of(later(note, now.plus(settings.longestUpload()).plusMillis(1),
+            case RemovalResult.Removed _ -> Optional.of(rescheduleNote(note, now.plus(settings.longestUpload()).plusMillis(1),
                     Optional.of(now), Optional.empty()));
-            case Finding.Failed(String reason) ->
-                Optional.of(later(note, now.plus(settings.retry()), note.absentSince(), Optional.of(reason)));
+            case RemovalResult.Failed(String reason) ->
+                Optional.of(rescheduleNote(note, now.plus(settings.retry()), note.absentSince(), Optional.of(reason)));
         };
     }
 
-    private static RemoteAttempt later(RemoteAttempt note, Instant due, Optional<Instant> absentSince,
+    private static RemoteAttempt rescheduleNote(RemoteAttempt note, Instant due, Optional<Instant> absentSince,
             Optional<String> refusal) {
         return new RemoteAttempt(note.id(), due, note.target(), note.fingerprint(), note.bucket(), note.remoteKey(),
                 note.mark(), note.uploadId(), absentSince, refusal);

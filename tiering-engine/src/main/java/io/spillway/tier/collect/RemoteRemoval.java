@@ -29,34 +29,34 @@ import io.spillway.tier.target.Target;
 
 /** Deletes exactly the objects that garbage notes name from one target. An instance serves one pass on one thread. */
 final class RemoteRemoval {
-    private static final int MOST_KNOWN = 20_000;
+    private static final int MAX_CACHED_VERSIONS = 20_000;
 
     private final Target target;
     private final Failpoints failpoints;
-    private final Instant old;
+    private final Instant staleUploadCutoff;
     /**
      * Maps each version to those with the same mark. A frequently written key has many notes, and this reads each mark
      * only once per pass.
      */
-    private final Map<ExactRef, List<ExactRef>> twins = new HashMap<>();
+    private final Map<ExactRef, List<ExactRef>> duplicates = new HashMap<>();
 
-    /** @param old uploads begun before this time are abandoned */
-    RemoteRemoval(Target target, Failpoints failpoints, Instant old) {
+    /** @param staleUploadCutoff uploads begun before this time are abandoned */
+    RemoteRemoval(Target target, Failpoints failpoints, Instant staleUploadCutoff) {
         this.target = target;
         this.failpoints = failpoints;
-        this.old = old;
+        this.staleUploadCutoff = staleUploadCutoff;
     }
 
     /**
      * Deletes a note's object. A note of the container's own backup means that the container was deleted, so all its
      * backups are deleted, including any left by a crash.
      */
-    boolean object(ContainerRef container, RemoteObject remote) throws CloudException {
-        Optional<String> backups = BackupKeys.folderOf(target.exact(remote).key(), container);
-        return backups.isPresent() ? backups(backups.get()) : exactly(remote);
+    boolean removeObject(ContainerRef container, RemoteObject remote) throws CloudException {
+        Optional<String> backups = BackupKeys.folderOf(target.exactRef(remote).key(), container);
+        return backups.isPresent() ? removeBackups(backups.get()) : removeExactVersion(remote);
     }
 
-    private boolean backups(String folder) throws CloudException {
+    private boolean removeBackups(String folder) throws CloudException {
         boolean found = cancelUploads(folder, open -> BackupName.of(open.upload().key()).isPresent());
         Optional<ListCursor> at = Optional.of(ListCursor.START);
         while (at.isPresent()) {
@@ -64,7 +64,7 @@ final class RemoteRemoval {
             List<ExactRef> some = page.items().stream().filter(item -> BackupName.of(item.key()).isPresent())
                     .map(RemoteRemoval::exact).toList();
             if (!some.isEmpty()) {
-                target.ownership().prove();
+                target.ownership().verify();
                 delete(some);
                 found = true;
             }
@@ -83,10 +83,10 @@ final class RemoteRemoval {
     /**
      * Deletes exactly this object. A different object under its key is left alone, because Spillway did not write it.
      */
-    private boolean exactly(RemoteObject remote) throws CloudException {
-        ExactRef exact = target.exact(remote);
+    private boolean removeExactVersion(RemoteObject remote) throws CloudException {
+        ExactRef exact = target.exactRef(remote);
         try {
-            delete(NativeName.is(exact.key()) ? withTwins(exact) : List.of(exact));
+            delete(NativeName.isNative(exact.key()) ? withDuplicates(exact) : List.of(exact));
         } catch (CloudException.PreconditionFailed e) {
             throw new CloudException.Refused("object " + remote.key() + " is not removed",
                     "another program has written a different object under its key; move it away by hand", e);
@@ -95,8 +95,8 @@ final class RemoteRemoval {
     }
 
     /** Returns the version and its duplicates with the same mark, which a retried native upload can create. */
-    private List<ExactRef> withTwins(ExactRef exact) throws CloudException {
-        List<ExactRef> known = twins.get(exact);
+    private List<ExactRef> withDuplicates(ExactRef exact) throws CloudException {
+        List<ExactRef> known = duplicates.get(exact);
         if (known != null) {
             return known;
         }
@@ -104,16 +104,16 @@ final class RemoteRemoval {
         if (versions.size() < 2) {
             return List.of(exact);
         }
-        if (twins.size() > MOST_KNOWN) {
-            twins.clear();
+        if (duplicates.size() > MAX_CACHED_VERSIONS) {
+            duplicates.clear();
         }
-        target.marked(versions).stream().collect(Collectors.groupingBy(StoredObject::mark)).values().stream()
-                .map(RemoteRemoval::some)
-                .forEach(same -> same.forEach(ref -> twins.put(ref, same)));
-        return twins.getOrDefault(exact, List.of(exact));
+        target.markedVersions(versions).stream().collect(Collectors.groupingBy(StoredObject::mark)).values().stream()
+                .map(RemoteRemoval::toDeleteBatch)
+                .forEach(same -> same.forEach(ref -> duplicates.put(ref, same)));
+        return duplicates.getOrDefault(exact, List.of(exact));
     }
 
-    private static List<ExactRef> some(List<StoredObject> marked) {
+    private static List<ExactRef> toDeleteBatch(List<StoredObject> marked) {
         return marked.stream().map(StoredObject::ref).limit(CloudRemover.MAX_DELETES).toList();
     }
 
@@ -121,12 +121,12 @@ final class RemoteRemoval {
      * Deletes an attempt's unfinished uploads and all versions of its key. Other writers share native keys, so there it
      * deletes only versions with the attempt's mark, and its own or long-abandoned uploads.
      */
-    boolean attempt(RemoteAttempt attempt) throws CloudException {
+    boolean removeAttempt(RemoteAttempt attempt) throws CloudException {
         CloudKey key = target.cloudKey(attempt.remoteKey());
-        boolean isNative = NativeName.is(key);
+        boolean isNative = NativeName.isNative(key);
         boolean found = cancelUploads(key.value(), open -> open.upload().key().equals(key) && (!isNative
-                || attempt.uploadId().equals(Optional.of(open.upload().id())) || open.begun().isBefore(old)));
-        List<ExactRef> versions = isNative ? some(target.marked(key, attempt.mark().orElseThrow())) : versions(key);
+                || attempt.uploadId().equals(Optional.of(open.upload().id())) || open.begun().isBefore(staleUploadCutoff)));
+        List<ExactRef> versions = isNative ? toDeleteBatch(target.markedVersions(key, attempt.mark().orElseThrow())) : versions(key);
         if (!versions.isEmpty()) {
             delete(versions);
         }

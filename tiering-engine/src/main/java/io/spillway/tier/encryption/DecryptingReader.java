@@ -28,8 +28,8 @@ import io.spillway.tier.pack.PackName.DataKey;
 
 /** Reads a target's objects, decrypting those that are encrypted. */
 public final class DecryptingReader {
-    /** The bytes that {@link #pack} fetches for the table of a typical encrypted pack. */
-    public static final int TABLE_BYTES = EncryptedPack.USUAL_FRONT;
+    /** The bytes that {@link #openPack} fetches for the table of a typical encrypted pack. */
+    public static final int TABLE_BYTES = EncryptedPack.TYPICAL_HEADER_AND_TABLE_BYTES;
 
     private final CloudReader target;
     private final EncryptionKeys keys;
@@ -52,12 +52,12 @@ public final class DecryptingReader {
     }
 
     /** Returns whether the pack is encrypted, so that {@link #open} authenticates its bytes. */
-    public static boolean decrypts(CloudKey pack) {
+    public static boolean isEncryptedPack(CloudKey pack) {
         return dataKey(pack).isPresent();
     }
 
     /** Returns an entry's byte range in the stored pack. */
-    public static ReadRange.Part place(CloudKey pack, PackEntry entry) {
+    public static ReadRange.Part storedRange(CloudKey pack, PackEntry entry) {
         return new ReadRange.Part(entry.offset(),
                 dataKey(pack).isEmpty() ? entry.length() : section(entry).end() - entry.offset());
     }
@@ -69,7 +69,7 @@ public final class DecryptingReader {
     }
 
     /** Unwraps a pack's key once for many entries. */
-    public EntryDecrypter entries(CloudKey pack) throws CloudException {
+    public EntryDecrypter entryDecrypter(CloudKey pack) throws CloudException {
         Optional<DataKey> wrapped = dataKey(pack);
         if (wrapped.isEmpty()) {
             return (_, fetched) -> fetched;
@@ -80,8 +80,8 @@ public final class DecryptingReader {
 
     private static InputStream decrypt(CloudKey pack, EncryptedObject object, PackEntry entry, InputStream fetched) {
         Sections section = section(entry);
-        byte[] stored = section.storedBuffer();
-        byte[] clear = section.clearBuffer();
+        byte[] stored = section.newCiphertextBuffer();
+        byte[] clear = section.newPlaintextBuffer();
         return new BlockInput() {
             private long position;
 
@@ -90,8 +90,8 @@ public final class DecryptingReader {
                 if (position == entry.length()) {
                     return ByteBuffer.allocate(0);
                 }
-                Block block = section.atClear(position);
-                if (fetched.readNBytes(stored, 0, block.stored()) < block.stored()
+                Block block = section.blockAtPlaintextOffset(position);
+                if (fetched.readNBytes(stored, 0, block.storedLength()) < block.storedLength()
                         || !object.decrypt(block, stored, 0, clear, 0)) {
                     throw new IOException(EncryptedObject.damaged(pack));
                 }
@@ -123,7 +123,7 @@ public final class DecryptingReader {
      *
      * @param length the expected stored length
      */
-    public ClearPack pack(CloudRef ref, long length) throws CloudException {
+    public ClearPack openPack(CloudRef ref, long length) throws CloudException {
         Optional<DataKey> wrapped = dataKey(ref.key());
         if (wrapped.isEmpty()) {
             return new ClearPack(length, range -> target.open(ref, range));
@@ -138,12 +138,12 @@ public final class DecryptingReader {
      *
      * @param length the expected stored length
      */
-    public CloudSource stored(CloudRef ref, long length, String crc32c) throws CloudException {
+    public CloudSource storedSource(CloudRef ref, long length, String crc32c) throws CloudException {
         Optional<DataKey> wrapped = dataKey(ref.key());
         return wrapped.isEmpty()
                 ? new StoredSource(target, ref, length, crc32c)
                 : new EncryptedPack(target, ref, length, wrapped.get(), unwrap(wrapped.get(), ref.key()))
-                        .stored(crc32c);
+                        .storedSource(crc32c);
     }
 
     private static Optional<DataKey> dataKey(CloudKey name) {
@@ -212,17 +212,17 @@ public final class DecryptingReader {
                     ObjectKeys.unwrap(keys.find(wrapped.id())
                             .orElseThrow(() -> new MissingKeyException(name, keys.isDestroyed(wrapped.id()))), wrapped,
                             name));
-            front = Arrays.copyOf(front, header.get().front());
+            front = Arrays.copyOf(front, header.get().headerAndTableBytes());
             int _ = in.readNBytes(front, EncryptedObject.HEADER_BYTES, front.length - EncryptedObject.HEADER_BYTES);
             long length = Files.size(file);
             Sections sections = object.sections(header.get(), front).filter(told -> told.end() == length)
                     .orElseThrow(() -> EncryptedObject.damaged(name));
-            byte[] stored = sections.storedBuffer();
-            byte[] plain = sections.clearBuffer();
+            byte[] stored = sections.newCiphertextBuffer();
+            byte[] plain = sections.newPlaintextBuffer();
             try (OutputStream out = Files.newOutputStream(clear)) {
                 for (long at = 0; at < sections.length();) {
-                    Block block = sections.atClear(at);
-                    if (in.readNBytes(stored, 0, block.stored()) < block.stored()
+                    Block block = sections.blockAtPlaintextOffset(at);
+                    if (in.readNBytes(stored, 0, block.storedLength()) < block.storedLength()
                             || !object.decrypt(block, stored, 0, plain, 0)) {
                         throw EncryptedObject.damaged(name);
                     }
@@ -254,10 +254,10 @@ public final class DecryptingReader {
             this.object = new EncryptedObject(ref.key(), key);
             this.sections = sections;
             this.range = range;
-            this.stored = sections.storedBuffer();
-            this.plain = sections.clearBuffer();
+            this.stored = sections.newCiphertextBuffer();
+            this.plain = sections.newPlaintextBuffer();
             this.position = range.offset();
-            this.content = target.open(ref, sections.around(range));
+            this.content = target.open(ref, sections.storedRangeOf(range));
         }
 
         @Override
@@ -271,7 +271,7 @@ public final class DecryptingReader {
                 return -1;
             }
             if (position >= blockEnd) {
-                Block block = sections.atClear(position);
+                Block block = sections.blockAtPlaintextOffset(position);
                 object.read(content, block, stored, plain);
                 blockBegin = block.clearOffset();
                 blockEnd = blockBegin + block.length();

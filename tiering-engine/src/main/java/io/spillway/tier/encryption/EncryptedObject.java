@@ -30,7 +30,7 @@ final class EncryptedObject {
     private static final long MAGIC = 0x5350_494c_4352_5950L; // SPILCRYP
     private static final int FORMAT = 2;
     /** The largest pack has this many sections. */
-    private static final int MOST_SECTIONS = (2 << 20) + 1;
+    private static final int MAX_SECTIONS = (2 << 20) + 1;
 
     private final CloudKey name;
     private final SecretKey key;
@@ -68,7 +68,7 @@ final class EncryptedObject {
                 byte[] id = new byte[EncryptionKey.ID_BYTES];
                 byte[] wrapped = new byte[ObjectKeys.WRAPPED_BYTES];
                 header.get(id).get(wrapped);
-                return header.getInt() == crc(bytes) && sections >= 1 && sections <= MOST_SECTIONS
+                return header.getInt() == crc(bytes) && sections >= 1 && sections <= MAX_SECTIONS
                         ? Optional.of(new Header(sections, new DataKey(HexFormat.of().formatHex(id),
                                 Base64.getUrlEncoder().withoutPadding().encodeToString(wrapped))))
                         : Optional.empty();
@@ -81,7 +81,7 @@ final class EncryptedObject {
             return Digests.crc32c(ByteBuffer.wrap(header, 0, HEADER_BYTES - Integer.BYTES));
         }
 
-        int front() {
+        int headerAndTableBytes() {
             return (int) table(sections).end();
         }
     }
@@ -96,14 +96,14 @@ final class EncryptedObject {
         return new Sections(table(lengths.length).end(), lengths);
     }
 
-    byte[] front(DataKey wrapped, int[] lengths) {
+    byte[] encodeHeaderAndTable(DataKey wrapped, int[] lengths) {
         Header header = new Header(lengths.length, wrapped);
-        byte[] front = ByteBuffer.allocate(header.front()).put(header.encode()).array();
+        byte[] front = ByteBuffer.allocate(header.headerAndTableBytes()).put(header.encode()).array();
         ByteBuffer clear = ByteBuffer.allocate(lengths.length * Integer.BYTES);
         clear.asIntBuffer().put(lengths);
         Sections table = table(lengths.length);
-        for (int at = 0; at < clear.capacity(); at += Sections.BLOCK) {
-            Block block = table.atClear(at);
+        for (int at = 0; at < clear.capacity(); at += Sections.BLOCK_BYTES) {
+            Block block = table.blockAtPlaintextOffset(at);
             encrypt(block, clear.array(), at, front, (int) block.offset());
         }
         return front;
@@ -113,8 +113,8 @@ final class EncryptedObject {
     Optional<Sections> sections(Header header, byte[] front) {
         Sections table = table(header.sections());
         byte[] clear = new byte[(int) table.length()];
-        for (int at = 0; at < clear.length; at += Sections.BLOCK) {
-            Block block = table.atClear(at);
+        for (int at = 0; at < clear.length; at += Sections.BLOCK_BYTES) {
+            Block block = table.blockAtPlaintextOffset(at);
             if (block.end() > front.length || !decrypt(block, front, (int) block.offset(), clear, at)) {
                 return Optional.empty();
             }
@@ -126,7 +126,7 @@ final class EncryptedObject {
 
     void encrypt(Block block, byte[] clear, int from, byte[] into, int at) {
         try {
-            begin(Cipher.ENCRYPT_MODE, block);
+            initCipher(Cipher.ENCRYPT_MODE, block);
             int _ = cipher.doFinal(clear, from, block.length(), into, at);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("a block cannot be encrypted", e);
@@ -136,8 +136,8 @@ final class EncryptedObject {
     /** False if the bytes are not this block, or damaged. */
     boolean decrypt(Block block, byte[] stored, int from, byte[] into, int at) {
         try {
-            begin(Cipher.DECRYPT_MODE, block);
-            return cipher.doFinal(stored, from, block.stored(), into, at) == block.length();
+            initCipher(Cipher.DECRYPT_MODE, block);
+            return cipher.doFinal(stored, from, block.storedLength(), into, at) == block.length();
         } catch (AEADBadTagException _) {
             return false;
         } catch (GeneralSecurityException e) {
@@ -148,7 +148,7 @@ final class EncryptedObject {
     /** Reads and decrypts the next block, falling back to the other mirror if it is corrupt. */
     void read(CloudContent content, Block block, byte[] stored, byte[] clear) throws CloudException {
         while (true) {
-            ByteBuffer buffer = ByteBuffer.wrap(stored, 0, block.stored());
+            ByteBuffer buffer = ByteBuffer.wrap(stored, 0, block.storedLength());
             if (content.fill(buffer) && decrypt(block, stored, 0, clear, 0)) {
                 return;
             }
@@ -163,8 +163,8 @@ final class EncryptedObject {
     }
 
     /** Nonces are unique, because each object has its own key and each block its own offset. */
-    private void begin(int mode, Block block) throws GeneralSecurityException {
-        cipher.init(mode, key, new GCMParameterSpec(8 * Sections.TAG,
+    private void initCipher(int mode, Block block) throws GeneralSecurityException {
+        cipher.init(mode, key, new GCMParameterSpec(8 * Sections.TAG_BYTES,
                 ByteBuffer.allocate(12).putInt(0).putLong(block.offset()).array()));
         cipher.updateAAD(associated.putLong(associated.position(), block.section())
                 .putInt(associated.position() + Long.BYTES, block.number()).array());

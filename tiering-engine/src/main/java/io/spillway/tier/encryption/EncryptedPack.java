@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class EncryptedPack {
     /** This fits the header and table of a pack of 4,096 objects. */
-    static final int USUAL_FRONT = 33 << 10;
+    static final int TYPICAL_HEADER_AND_TABLE_BYTES = 33 << 10;
 
     private final CloudReader target;
     private final CloudRef ref;
     private final long length;
     private final DataKey wrapped;
     private final SecretKey key;
-    private volatile @Nullable Front front;
+    private volatile @Nullable HeaderAndTable front;
 
     /** @param length the expected stored length */
     EncryptedPack(CloudReader target, CloudRef ref, long length, DataKey wrapped, SecretKey key) {
@@ -44,38 +44,38 @@ final class EncryptedPack {
 
     /** The stored header and table, and the sections that they describe. */
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-    private record Front(byte[] bytes, Sections sections) {}
+    private record HeaderAndTable(byte[] bytes, Sections sections) {}
 
     Sections sections() throws CloudException {
-        return front().sections();
+        return headerAndTable().sections();
     }
 
-    private Front front() throws CloudException {
-        Front known = front;
+    private HeaderAndTable headerAndTable() throws CloudException {
+        HeaderAndTable known = front;
         if (known == null) {
-            known = fetchFront((int) Math.min(length, USUAL_FRONT), 2);
+            known = fetchHeaderAndTable((int) Math.min(length, TYPICAL_HEADER_AND_TABLE_BYTES), 2);
             front = known;
         }
         return known;
     }
 
-    /** @param longer how often a header may trigger a larger fetch: once per mirror, since one may be forged */
-    private Front fetchFront(int wanted, int longer) throws CloudException {
+    /** @param refetchesLeft how often a header may trigger a larger fetch: once per mirror, since one may be forged */
+    private HeaderAndTable fetchHeaderAndTable(int wanted, int refetchesLeft) throws CloudException {
         try (CloudContent content = target.open(ref, ReadRange.of(0, wanted))) {
             while (true) {
                 ByteBuffer buffer = ByteBuffer.allocate(wanted);
                 Optional<Header> header = content.fill(buffer)
                         ? Header.decode(buffer.array()).filter(read -> read.key().equals(wrapped))
                         : Optional.empty();
-                int needed = header.map(Header::front).orElse(0);
-                if (needed > wanted && needed < length && longer > 0) {
-                    return fetchFront(needed, longer - 1);
+                int needed = header.map(Header::headerAndTableBytes).orElse(0);
+                if (needed > wanted && needed < length && refetchesLeft > 0) {
+                    return fetchHeaderAndTable(needed, refetchesLeft - 1);
                 }
                 Optional<Sections> sections = header
                         .flatMap(read -> new EncryptedObject(ref.key(), key).sections(read, buffer.array()))
                         .filter(told -> told.end() == length);
                 if (sections.isPresent()) {
-                    return new Front(Arrays.copyOf(buffer.array(), needed), sections.get());
+                    return new HeaderAndTable(Arrays.copyOf(buffer.array(), needed), sections.get());
                 }
                 if (!content.again(buffer.position())) {
                     throw EncryptedObject.damaged(ref.key());
@@ -85,7 +85,7 @@ final class EncryptedPack {
     }
 
     /** Returns the authenticated ciphertext, for copying or verification. */
-    CloudSource stored(String crc32c) {
+    CloudSource storedSource(String crc32c) {
         return new CloudSource() {
             @Override
             public long length() {
@@ -100,7 +100,7 @@ final class EncryptedPack {
             @Override
             public InputStream open(long offset) throws IOException {
                 try {
-                    return offset == length ? InputStream.nullInputStream() : new Authentic(front(), offset);
+                    return offset == length ? InputStream.nullInputStream() : new AuthenticatingStream(headerAndTable(), offset);
                 } catch (CloudException e) {
                     throw new IOException(e.getMessage(), e);
                 }
@@ -108,28 +108,28 @@ final class EncryptedPack {
         };
     }
 
-    private final class Authentic extends StoredStream {
+    private final class AuthenticatingStream extends StoredStream {
         private final EncryptedObject object = new EncryptedObject(ref.key(), key);
         private final byte[] stored;
         private final byte[] clear;
         private final CloudContent content;
 
-        Authentic(Front front, long offset) throws CloudException {
+        AuthenticatingStream(HeaderAndTable front, long offset) throws CloudException {
             super(front.bytes(), front.sections(), offset);
-            stored = front.sections().storedBuffer();
-            clear = front.sections().clearBuffer();
-            long begin = front.sections().atStored(Math.max(offset, front.bytes().length)).offset();
+            stored = front.sections().newCiphertextBuffer();
+            clear = front.sections().newPlaintextBuffer();
+            long begin = front.sections().blockAtStoredOffset(Math.max(offset, front.bytes().length)).offset();
             content = target.open(ref, ReadRange.of(begin, length - begin));
         }
 
         @Override
-        void make(Block block, byte[] into, int at) throws IOException {
+        void produceBlock(Block block, byte[] into, int at) throws IOException {
             try {
                 object.read(content, block, stored, clear);
             } catch (CloudException e) {
                 throw new IOException(e.getMessage(), e);
             }
-            System.arraycopy(stored, 0, into, at, block.stored());
+            System.arraycopy(stored, 0, into, at, block.storedLength());
         }
 
         @Override

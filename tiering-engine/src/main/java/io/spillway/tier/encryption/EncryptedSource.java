@@ -23,12 +23,12 @@ import io.spillway.tier.pack.PackName.DataKey;
 /** Encrypts another source. Every read yields the same ciphertext. */
 public final class EncryptedSource implements CloudSource {
     /** The table has four bytes for the length of a section. */
-    private static final int LONGEST_SECTION = 1 << 30;
+    private static final int MAX_SECTION_BYTES = 1 << 30;
 
     private final CloudSource clear;
     private final CloudKey name;
     private final SecretKey key;
-    private final byte[] front;
+    private final byte[] headerAndTable;
     private final Sections sections;
     /** The checksum is computed during the upload, because a separate encryption pass would cost as much again. */
     private final StretchedCrc32c crc32c;
@@ -38,7 +38,7 @@ public final class EncryptedSource implements CloudSource {
         this.name = name;
         this.clear = clear;
         this.key = ObjectKeys.unwrap(account, wrapped, name);
-        this.front = new EncryptedObject(name, key).front(wrapped, lengths);
+        this.headerAndTable = new EncryptedObject(name, key).encodeHeaderAndTable(wrapped, lengths);
         this.sections = EncryptedObject.sections(lengths);
         this.crc32c = new StretchedCrc32c(sections.end());
         if (sections.length() != clear.length()) {
@@ -51,16 +51,16 @@ public final class EncryptedSource implements CloudSource {
      *
      * @param name contains the wrapped key, and must never be reused for other bytes
      */
-    public static CloudSource under(CloudKey name, CloudSource pack, PackLayout layout, EncryptionKey account)
+    public static CloudSource forPack(CloudKey name, CloudSource pack, PackLayout layout, EncryptionKey account)
             throws CloudException {
         return new EncryptedSource(name, pack, lengths(layout), account,
                 PackName.of(name).flatMap(PackName::dataKey).orElseThrow());
     }
 
     /** Encrypts an object that is always read whole. Its header contains the wrapped key. */
-    public static CloudSource whole(CloudKey name, CloudSource clear, EncryptionKey account) throws CloudException {
-        int[] lengths = IntStream.range(0, (int) Math.max(1, Math.ceilDiv(clear.length(), LONGEST_SECTION)))
-                .map(i -> (int) Math.min(LONGEST_SECTION, clear.length() - (long) i * LONGEST_SECTION)).toArray();
+    public static CloudSource forWholeObject(CloudKey name, CloudSource clear, EncryptionKey account) throws CloudException {
+        int[] lengths = IntStream.range(0, (int) Math.max(1, Math.ceilDiv(clear.length(), MAX_SECTION_BYTES)))
+                .map(i -> (int) Math.min(MAX_SECTION_BYTES, clear.length() - (long) i * MAX_SECTION_BYTES)).toArray();
         return new EncryptedSource(name, clear, lengths, account, ObjectKeys.generate(account));
     }
 
@@ -118,18 +118,18 @@ public final class EncryptedSource implements CloudSource {
 
     private final class Encrypting extends StoredStream {
         private final EncryptedObject object = new EncryptedObject(name, key);
-        private final byte[] plain = sections.clearBuffer();
+        private final byte[] plain = sections.newPlaintextBuffer();
         private final InputStream in;
         private final StretchedCrc32c.Reading reading;
 
         Encrypting(long offset) throws IOException {
-            super(front, sections, offset);
+            super(headerAndTable, sections, offset);
             reading = crc32c.readingFrom(offset);
-            in = clear.open(offset < front.length ? 0 : sections.atStored(offset).clearOffset());
+            in = clear.open(offset < headerAndTable.length ? 0 : sections.blockAtStoredOffset(offset).clearOffset());
         }
 
         @Override
-        void make(Block block, byte[] into, int at) throws IOException {
+        void produceBlock(Block block, byte[] into, int at) throws IOException {
             if (in.readNBytes(plain, 0, block.length()) < block.length()) {
                 throw new EOFException("the source ended before its length of " + clear.length() + " bytes");
             }

@@ -19,41 +19,41 @@ public interface EncryptionKeys {
      * Returns the key for the account's new objects; empty if they are not encrypted. The wrapped key is in the target
      * when this returns, so a restore can always decrypt them.
      */
-    default Optional<EncryptionKey> of(AccountName account) throws CloudException, IOException {
+    default Optional<EncryptionKey> keyForAccount(AccountName account) throws CloudException, IOException {
         return Optional.empty();
     }
 
-    /** Returns the key for data that belongs to no account, with the guarantee of {@link #of}. */
-    default Optional<EncryptionKey> ofNamespace() throws CloudException, IOException {
+    /** Returns the key for data that belongs to no account, with the guarantee of {@link #keyForAccount}. */
+    default Optional<EncryptionKey> keyForNamespace() throws CloudException, IOException {
         return Optional.empty();
     }
 
     /** Makes sure that the target holds a wrapped copy of the account's key, if any is made, though its own bytes may be plain. */
-    default void hold(AccountName account) throws CloudException, IOException {
+    default void ensureWrappedKey(AccountName account) throws CloudException, IOException {
         // Without encryption, there is no key to upload.
     }
 
     /** Verifies the wrapped copy of every key in the target, and replaces those that are missing or damaged. */
-    default void bringAll() throws CloudException, IOException {}
+    default void syncAllKeys() throws CloudException, IOException {}
 
     /** The wrapped copies in the target that a restore needs for the account's objects: of its key, and of the namespace's. */
-    default List<ExactRef> copiesFor(AccountName account) throws CloudException {
+    default List<ExactRef> wrappedKeysFor(AccountName account) throws CloudException {
         return List.of();
     }
 
     /** Combines the keys of a pair, which encrypts if either member does. Both members receive the wrapped keys. */
-    static EncryptionKeys both(EncryptionKeys first, EncryptionKeys second) {
+    static EncryptionKeys forPair(EncryptionKeys first, EncryptionKeys second) {
         return new EncryptionKeys() {
             @Override
-            public Optional<EncryptionKey> of(AccountName account) throws CloudException, IOException {
-                Optional<EncryptionKey> key = first.of(account);
+            public Optional<EncryptionKey> keyForAccount(AccountName account) throws CloudException, IOException {
+                Optional<EncryptionKey> key = first.keyForAccount(account);
                 if (key.isPresent()) {
-                    second.hold(account);
+                    second.ensureWrappedKey(account);
                     return key;
                 }
-                Optional<EncryptionKey> other = second.of(account);
+                Optional<EncryptionKey> other = second.keyForAccount(account);
                 if (other.isPresent()) {
-                    first.hold(account);
+                    first.ensureWrappedKey(account);
                 }
                 return other;
             }

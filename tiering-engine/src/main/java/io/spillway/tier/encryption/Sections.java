@@ -10,8 +10,8 @@ import io.spillway.cloud.api.CloudReader.ReadRange;
  */
 final class Sections {
     /** Blocks are small because readers fetch them whole. The tag adds a thousandth. */
-    static final int BLOCK = 16 << 10;
-    static final int TAG = 16;
+    static final int BLOCK_BYTES = 16 << 10;
+    static final int TAG_BYTES = 16;
 
     /** The section boundaries in the plaintext and in the stored object. */
     private final long[] clear;
@@ -29,7 +29,7 @@ final class Sections {
         stored[0] = begin;
         for (int i = 0; i < lengths.length; i++) {
             clear[i + 1] = clear[i] + lengths[i];
-            stored[i + 1] = stored[i] + lengths[i] + (long) TAG * Math.ceilDiv(lengths[i], BLOCK);
+            stored[i + 1] = stored[i] + lengths[i] + (long) TAG_BYTES * Math.ceilDiv(lengths[i], BLOCK_BYTES);
         }
     }
 
@@ -43,15 +43,15 @@ final class Sections {
      */
     record Block(long section, int number, long clearOffset, int length) {
         long offset() {
-            return section + (long) number * (BLOCK + TAG);
+            return section + (long) number * (BLOCK_BYTES + TAG_BYTES);
         }
 
-        int stored() {
-            return length + TAG;
+        int storedLength() {
+            return length + TAG_BYTES;
         }
 
         long end() {
-            return offset() + stored();
+            return offset() + storedLength();
         }
     }
 
@@ -68,36 +68,36 @@ final class Sections {
         return stored[stored.length - 1];
     }
 
-    byte[] clearBuffer() {
-        return new byte[(int) Math.min(BLOCK, length())];
+    byte[] newPlaintextBuffer() {
+        return new byte[(int) Math.min(BLOCK_BYTES, length())];
     }
 
-    byte[] storedBuffer() {
-        return new byte[(int) Math.min(BLOCK, length()) + TAG];
+    byte[] newCiphertextBuffer() {
+        return new byte[(int) Math.min(BLOCK_BYTES, length()) + TAG_BYTES];
     }
 
-    Block atClear(long offset) {
-        int section = holding(clear, offset);
-        return block(section, (int) ((offset - clear[section]) / BLOCK));
+    Block blockAtPlaintextOffset(long offset) {
+        int section = sectionIndexOf(clear, offset);
+        return block(section, (int) ((offset - clear[section]) / BLOCK_BYTES));
     }
 
-    Block atStored(long offset) {
-        int section = holding(stored, offset);
-        return block(section, (int) ((offset - stored[section]) / (BLOCK + TAG)));
+    Block blockAtStoredOffset(long offset) {
+        int section = sectionIndexOf(stored, offset);
+        return block(section, (int) ((offset - stored[section]) / (BLOCK_BYTES + TAG_BYTES)));
     }
 
     /** Returns the stored range that covers a plaintext range. */
-    ReadRange.Part around(ReadRange.Part range) {
-        long begin = atClear(range.offset()).offset();
-        return new ReadRange.Part(begin, atClear(range.end() - 1).end() - begin);
+    ReadRange.Part storedRangeOf(ReadRange.Part range) {
+        long begin = blockAtPlaintextOffset(range.offset()).offset();
+        return new ReadRange.Part(begin, blockAtPlaintextOffset(range.end() - 1).end() - begin);
     }
 
     private Block block(int section, int number) {
-        long offset = clear[section] + (long) number * BLOCK;
-        return new Block(stored[section], number, offset, (int) Math.min(BLOCK, clear[section + 1] - offset));
+        long offset = clear[section] + (long) number * BLOCK_BYTES;
+        return new Block(stored[section], number, offset, (int) Math.min(BLOCK_BYTES, clear[section + 1] - offset));
     }
 
-    private static int holding(long[] begins, long offset) {
+    private static int sectionIndexOf(long[] begins, long offset) {
         if (offset < begins[0] || offset >= begins[begins.length - 1]) {
             throw new IllegalArgumentException("byte " + offset + " is in no section");
         }

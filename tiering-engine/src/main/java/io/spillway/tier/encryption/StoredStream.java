@@ -18,14 +18,14 @@ abstract class StoredStream extends BulkInput {
 
     StoredStream(byte[] front, Sections sections, long offset) {
         this.sections = sections;
-        this.buffer = sections.storedBuffer();
+        this.buffer = sections.newCiphertextBuffer();
         this.part = front;
         this.partEnd = front.length;
         this.position = offset;
     }
 
     /** Writes the next block's ciphertext and tag into the array. */
-    abstract void make(Block block, byte[] into, int at) throws IOException;
+    abstract void produceBlock(Block block, byte[] into, int at) throws IOException;
 
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
@@ -37,13 +37,13 @@ abstract class StoredStream extends BulkInput {
             return -1;
         }
         if (position >= partEnd) {
-            Block block = sections.atStored(position);
-            if (position == block.offset() && length >= block.stored()) {
-                make(block, target, offset);
+            Block block = sections.blockAtStoredOffset(position);
+            if (position == block.offset() && length >= block.storedLength()) {
+                produceBlock(block, target, offset);
                 position = block.end();
-                return block.stored();
+                return block.storedLength();
             }
-            make(block, buffer, 0);
+            produceBlock(block, buffer, 0);
             part = buffer;
             partBegin = block.offset();
             partEnd = block.end();

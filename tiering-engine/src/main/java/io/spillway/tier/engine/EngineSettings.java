@@ -17,12 +17,12 @@ import io.spillway.tier.timeline.Timeline;
  *
  * @param parallelMoves {@code tier.parallel-moves}: the maximum concurrent moves per target, and recalls; each holds a
  *     few buffers
- * @param besideClients {@code tier.busy-rate-limit}: the bytes per second of small objects moved while clients are
+ * @param rateUnderClientLoad {@code tier.busy-rate-limit}: the bytes per second of small objects moved while clients are
  *     active
  * @param adaptive whether that rate then adapts to client latency
  * @param interval {@code tier.interval}: the pause between passes, unless woken
  */
-public record EngineSettings(int parallelMoves, long besideClients, boolean adaptive, Duration interval,
+public record EngineSettings(int parallelMoves, long rateUnderClientLoad, boolean adaptive, Duration interval,
         MoveSettings move,
         CollectSettings collect,
         AuditSettings audit) {
@@ -35,8 +35,8 @@ public record EngineSettings(int parallelMoves, long besideClients, boolean adap
         if (parallelMoves < 1 || parallelMoves > 256) {
             throw new IllegalArgumentException("tier.parallel-moves must be 1 to 256, it is " + parallelMoves);
         }
-        if (besideClients < 0) {
-            throw new IllegalArgumentException("tier.busy-rate-limit must not be negative; it is " + besideClients);
+        if (rateUnderClientLoad < 0) {
+            throw new IllegalArgumentException("tier.busy-rate-limit must not be negative; it is " + rateUnderClientLoad);
         }
         if (!interval.isPositive()) {
             throw new IllegalArgumentException("tier.interval must be positive, it is " + interval);
@@ -45,9 +45,9 @@ public record EngineSettings(int parallelMoves, long besideClients, boolean adap
 
     /** Returns the settings that a cost forecast needs. */
     public Conditions.Upkeep upkeep(Duration backupEvery, long inlineBytes) {
-        return new Conditions.Upkeep(move.releaseGrace(), Expiry.KEPT, collect.grace(), move.packs().dead(),
-                backupEvery, TargetWatch.EVERY,
+        return new Conditions.Upkeep(move.releaseGrace(), Expiry.UNDELETE_PERIOD, collect.grace(), move.packs().compactionDelay(),
+                backupEvery, TargetWatch.CHECK_INTERVAL,
                 audit.every(), audit.requests(), audit.bytes(), inlineBytes, Optional.of(Timeline.HEARTBEAT),
-                BackupCheck.EVERY);
+                BackupCheck.CHECK_INTERVAL);
     }
 }

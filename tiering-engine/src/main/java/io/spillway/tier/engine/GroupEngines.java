@@ -43,7 +43,7 @@ final class GroupEngines {
     /** The other alarm subjects that a group's leader reports. The root's leader derives the rest itself. */
     private static final List<String> NODE_ALARMS = List.of("target ", "room in ", "object ", "webhook ");
     /** A node's last scan may exceed its time limit by this much. */
-    private static final Duration OVERRUN = Duration.ofSeconds(10);
+    private static final Duration SETTLE_TIMEOUT_MARGIN = Duration.ofSeconds(10);
 
     private final TieringPorts ports;
     private final AlarmBook alarms;
@@ -59,7 +59,7 @@ final class GroupEngines {
     private final Runnable wake;
     private final Peers peers;
     private final Peers.Service<EngineCalls> others;
-    private Set<Integer> led;
+    private Set<Integer> ledGroups;
 
     enum Signal {
         WAKE, EXPEDITE, RESTORED, TARGETS_CHANGED
@@ -95,8 +95,8 @@ final class GroupEngines {
         this.notices = notices;
         this.transitions = transitions;
         this.wake = wake;
-        this.peers = ports.node().turn().peers();
-        this.led = peers.led().keySet();
+        this.peers = ports.node().leadership().peers();
+        this.ledGroups = peers.ledGroups().keySet();
         this.others = peers.register(EngineCalls.class, new Local());
     }
 
@@ -106,16 +106,16 @@ final class GroupEngines {
 
     /** Follows changes of leadership and of recall jobs, and tells other leaders of new plans. For one thread. */
     void coordinate() {
-        Set<Integer> now = peers.led().keySet();
-        if (!now.containsAll(led)) {
-            alarms.standing().stream().filter(alarm -> isAmong(alarm, BUCKET_ALARMS)).map(Alarm::subject)
+        Set<Integer> now = peers.ledGroups().keySet();
+        if (!now.containsAll(ledGroups)) {
+            alarms.activeAlarms().stream().filter(alarm -> isAmong(alarm, BUCKET_ALARMS)).map(Alarm::subject)
                     .forEach(alarms::clear);
         }
-        if (!led.containsAll(now)) {
-            watch.ask();
+        if (!ledGroups.containsAll(now)) {
+            watch.requestCheck();
             wake.run();
         }
-        led = now;
+        ledGroups = now;
         if (!peers.leadsAll()) {
             jobs.holdPaused();
         }
@@ -135,7 +135,7 @@ final class GroupEngines {
     boolean settle(String policy, Instant instant, Duration limit) throws ObjectStoreException, InterruptedException {
         Map<ContainerRef, Integer> homes = groupsOf(policy);
         var elsewhere = CompletableFuture.supplyAsync(
-                () -> others.atOthers(limit.plus(OVERRUN), node -> node.settle(policy, instant, limit)),
+                () -> others.atOthers(limit.plus(SETTLE_TIMEOUT_MARGIN), node -> node.settle(policy, instant, limit)),
                 Thread::startVirtualThread);
         List<Optional<List<Integer>>> answers = new ArrayList<>(List.of(settleLed(policy, instant, limit)));
         answers.addAll(elsewhere.join());
@@ -153,8 +153,8 @@ final class GroupEngines {
 
     private Optional<List<Integer>> settleLed(String policy, Instant instant, Duration limit)
             throws ObjectStoreException, InterruptedException {
-        Map<Integer, Long> before = peers.led();
-        return transitions.settle(policy, instant, limit) && peers.led().equals(before)
+        Map<Integer, Long> before = peers.ledGroups();
+        return transitions.settle(policy, instant, limit) && peers.ledGroups().equals(before)
                 ? Optional.of(List.copyOf(before.keySet()))
                 : Optional.empty();
     }
@@ -163,7 +163,7 @@ final class GroupEngines {
         Map<ContainerRef, Integer> groups = new HashMap<>();
         Optional<PolicyVersion> version = ports.policies().newest(policy);
         // The run of all S3 lifecycles has no version, and may concern any bucket.
-        GovernedContainers.each(ports.directory().candidates(),
+        GovernedContainers.forEach(ports.directory().candidates(),
                 bucket -> version.isEmpty() || GovernedContainers.governs(version.get(), bucket), Optional.empty(),
                 bucket -> {
                     groups.put(bucket.ref(), peers.groupOf(bucket.ref()));
@@ -182,15 +182,15 @@ final class GroupEngines {
         }
     }
 
-    long releasedElsewhere() {
+    long undeletedBytesOnOtherNodes() {
         return others.atOthers(EngineCalls::undeleted).stream().mapToLong(Long::longValue).sum();
     }
 
     /** Returns the active alarms, one per subject. The root's leader includes those of the other leaders. */
     List<Alarm> alarms() {
         Map<String, Alarm> all = new LinkedHashMap<>();
-        alarms.standing().forEach(alarm -> all.put(alarm.subject(), alarm));
-        if (ports.node().turn().isOurs()) {
+        alarms.activeAlarms().forEach(alarm -> all.put(alarm.subject(), alarm));
+        if (ports.node().leadership().isLeader()) {
             others.atOthers(EngineCalls::alarms)
                     .forEach(node -> node.forEach(alarm -> all.putIfAbsent(alarm.subject(), alarm)));
         }
@@ -208,10 +208,10 @@ final class GroupEngines {
                 case WAKE -> {
                 }
                 case EXPEDITE -> backups.expedite();
-                case RESTORED -> restores.doneElsewhere();
+                case RESTORED -> restores.recordCompletionOnOtherNode();
                 case TARGETS_CHANGED -> {
-                    breaker.used().forEach(breaker::retry);
-                    watch.ask();
+                    breaker.usedTargets().forEach(breaker::retry);
+                    watch.requestCheck();
                 }
             }
             wake.run();
@@ -226,12 +226,12 @@ final class GroupEngines {
 
         @Override
         public Optional<List<Integer>> settle(String policy, Instant instant, Duration limit) throws IOException {
-            return peers.work(() -> settleLed(policy, instant, limit));
+            return peers.runForPeer(() -> settleLed(policy, instant, limit));
         }
 
         @Override
         public boolean releaseEarly(ContainerRef bucket, String prefix) throws IOException {
-            return peers.work(() -> {
+            return peers.runForPeer(() -> {
                 transitions.releaseEarly(bucket, prefix);
                 return true;
             });
@@ -239,16 +239,16 @@ final class GroupEngines {
 
         @Override
         public long undeleted() {
-            return relief.undeleted();
+            return relief.undeletedBytes();
         }
 
         @Override
         public List<Alarm> alarms() {
-            alarms.versions().stream().filter(version -> peers.isElsewhere(version.container()))
+            alarms.versionsWithAlarms().stream().filter(version -> peers.isLedElsewhere(version.container()))
                     .forEach(alarms::clear);
-            return peers.led().isEmpty()
+            return peers.ledGroups().isEmpty()
                     ? List.of()
-                    : alarms.standing().stream()
+                    : alarms.activeAlarms().stream()
                             .filter(alarm -> isAmong(alarm, BUCKET_ALARMS) || isAmong(alarm, NODE_ALARMS)).toList();
         }
     }

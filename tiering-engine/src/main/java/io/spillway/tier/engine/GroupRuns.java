@@ -21,7 +21,7 @@ import io.spillway.tier.run.ExpiryBrakeAlarms;
 import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tier.run.PolicyRun;
 import io.spillway.tier.run.PressureRelief;
-import io.spillway.tier.run.RunCourse;
+import io.spillway.tier.run.RunControl;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.RunningCopies;
 import io.spillway.tier.run.Spending;
@@ -57,9 +57,9 @@ final class GroupRuns {
             long rootTerm) {}
 
     private record OneBucket(Optional<ContainerEntry> only, RunReport before,
-            BooleanSupplier wanted) implements RunCourse {
+            BooleanSupplier wanted) implements RunControl {
         @Override
-        public boolean goesOn() {
+        public boolean shouldContinue() {
             return wanted.getAsBoolean();
         }
     }
@@ -79,27 +79,27 @@ final class GroupRuns {
                         .flatMap(version -> version.policy().protect().target()).isPresent());
         this.wake = wake;
         this.closed = closed;
-        this.peers = ports.node().turn().peers();
-        this.others = peers.register(RunCalls.class, scan -> peers.work(() -> serve(scan)));
+        this.peers = ports.node().leadership().peers();
+        this.others = peers.register(RunCalls.class, scan -> peers.runForPeer(() -> serve(scan)));
     }
 
-    RunReport run(RunRequest request, RunCourse course) throws ObjectStoreException {
+    RunReport run(RunRequest request, RunControl course) throws ObjectStoreException {
         if (peers.leadsAll() || needsRoot(request)) {
-            return runHere(request, course, brakes::look);
+            return runLocally(request, course, brakes::refresh);
         }
         if (course.only().isPresent()) {
             return scan(request, course.only().get(), course.before(), course);
         }
         // An empty run gives the report a row for each rule.
         var report = new AtomicReference<>(
-                runHere(request, new OneBucket(Optional.empty(), course.before(), () -> false), _ -> {}));
-        GovernedContainers.each(ports.directory().candidates(),
+                runLocally(request, new OneBucket(Optional.empty(), course.before(), () -> false), _ -> {}));
+        GovernedContainers.forEach(ports.directory().candidates(),
                 bucket -> GovernedContainers.governs(request.policy(), bucket),
-                course.after(), bucket -> {
+                course.resumeAfter(), bucket -> {
                     report.set(scan(request, bucket, report.get(), course));
-                    boolean goesOn = course.goesOn();
+                    boolean goesOn = course.shouldContinue();
                     if (goesOn) {
-                        course.passed(bucket.name(), report.get());
+                        course.onContainerDone(bucket.name(), report.get());
                     }
                     return goesOn;
                 });
@@ -112,7 +112,7 @@ final class GroupRuns {
                 || rule.then() instanceof Rule.Action.Expire expire && expire.requires().isPresent());
     }
 
-    private RunReport scan(RunRequest request, ContainerEntry bucket, RunReport before, RunCourse course)
+    private RunReport scan(RunRequest request, ContainerEntry bucket, RunReport before, RunControl course)
             throws ObjectStoreException {
         try {
             Optional<RunReport> report = others.atLeader(bucket.ref(),
@@ -120,23 +120,23 @@ final class GroupRuns {
                             request.policy().number(), request.instant(), request.reach(), bucket, before,
                             peers.rootTerm())));
             if (report.isPresent()) {
-                brakes.look(bucket);
+                brakes.refresh(bucket);
                 return report.get();
             }
         } catch (IOException e) {
             LOG.info("The leader of bucket {} has not scanned it, so this node does: {}", bucket.name(),
                     e.getMessage());
         }
-        return runHere(request, new OneBucket(Optional.of(bucket), before, course::goesOn), brakes::look);
+        return runLocally(request, new OneBucket(Optional.of(bucket), before, course::shouldContinue), brakes::refresh);
     }
 
     private RunReport serve(Scan scan) throws IOException, ObjectStoreException {
-        PolicyVersion policy = inForce(scan)
+        PolicyVersion policy = currentPolicyVersion(scan)
                 .orElseThrow(() -> new IOException("another version of the policy is in force"));
         BooleanSupplier awaited = () -> !closed.getAsBoolean() && peers.rootTerm() == scan.rootTerm;
-        RunReport report = runHere(new RunRequest(policy, scan.instant, scan.reach), new OneBucket(
+        RunReport report = runLocally(new RunRequest(policy, scan.instant, scan.reach), new OneBucket(
                 Optional.of(scan.bucket), scan.before,
-                () -> awaited.getAsBoolean() && !ports.policies().isPaused(scan.policy) && inForce(scan).isPresent()),
+                () -> awaited.getAsBoolean() && !ports.policies().isPaused(scan.policy) && currentPolicyVersion(scan).isPresent()),
                 _ -> {});
         if (!awaited.getAsBoolean()) {
             throw new IOException("the node is stopping, or the root has another leader");
@@ -144,20 +144,20 @@ final class GroupRuns {
         return report;
     }
 
-    private Optional<PolicyVersion> inForce(Scan scan) {
+    private Optional<PolicyVersion> currentPolicyVersion(Scan scan) {
         return ports.policies().newest(scan.policy).filter(version -> version.number() == scan.version);
     }
 
-    private RunReport runHere(RunRequest request, RunCourse course, Consumer<ContainerEntry> braked)
+    private RunReport runLocally(RunRequest request, RunControl course, Consumer<ContainerEntry> braked)
             throws ObjectStoreException {
-        PressureRelief.Pressed pressed = relief.apply(request, releasedElsewhere);
+        PressureRelief.AdjustedRun pressed = relief.apply(request, releasedElsewhere);
         RunReport report = new PolicyRun(ports.directory().candidates(), journal, ports.targets(),
                 pressed.request(),
                 spending.allowance(request.policy().policy()),
                 new Expirer(ports.directory().expiry(), ports.copies(),
                         ports.policies()::newest, ports.directory().time(), braked, request.policy()),
                 course, copies).run();
-        String goal = PressureRelief.goalOf(request.policy().policy().name());
+        String goal = PressureRelief.shortfallAlarmSubject(request.policy().policy().name());
         pressed.shortfall(report).ifPresentOrElse(why -> alarms.raise(goal, why),
                 () -> alarms.clear(goal));
         wake.run();

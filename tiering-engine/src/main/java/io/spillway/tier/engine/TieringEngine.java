@@ -29,7 +29,7 @@ import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Intent.Cause;
-import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.policy.Policy;
 import io.spillway.policy.scope.Glob;
@@ -49,9 +49,9 @@ import io.spillway.tier.collect.PackMerges;
 import io.spillway.tier.collect.PackRewrites;
 import io.spillway.tier.collect.RemoteCollector;
 import io.spillway.tier.evacuate.Evacuator;
-import io.spillway.tier.evacuate.PairedCopies;
-import io.spillway.tier.evacuate.RestoresAhead;
-import io.spillway.tier.evidence.Claims;
+import io.spillway.tier.evacuate.MirrorEvacuator;
+import io.spillway.tier.evacuate.RestorePrefetcher;
+import io.spillway.tier.evidence.RecoveryClaims;
 import io.spillway.tier.evidence.PackEvidence;
 import io.spillway.tier.evidence.Readability;
 import io.spillway.tier.evidence.Segments;
@@ -66,8 +66,8 @@ import io.spillway.tier.move.RecallWriter;
 import io.spillway.tier.move.SourceReader;
 import io.spillway.tier.move.Uploader;
 import io.spillway.tier.move.VersionStore;
-import io.spillway.tier.pace.ClientsFirst;
-import io.spillway.tier.proof.FormerCopies;
+import io.spillway.tier.pace.MoveThrottle;
+import io.spillway.tier.proof.PreviousLocationCheck;
 import io.spillway.tier.protect.ProtectionPorts;
 import io.spillway.tier.protect.Protector;
 import io.spillway.tier.recall.RecallJobs;
@@ -85,7 +85,7 @@ import io.spillway.tier.run.PolicyGate;
 import io.spillway.tier.run.PressureRelief;
 import io.spillway.tier.run.ProtectedBuckets;
 import io.spillway.tier.run.RequestedMoves;
-import io.spillway.tier.run.RunCourse;
+import io.spillway.tier.run.RunControl;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.Spending;
 import io.spillway.tier.schedule.PendingRestores;
@@ -99,7 +99,7 @@ import org.slf4j.LoggerFactory;
 /** A node's tiering engine. Its first pass is also crash recovery: it resumes or abandons every open intent. */
 public final class TieringEngine implements AutoCloseable {
     /** Under the ten seconds that service managers usually give. */
-    private static final Duration CLOSING = Duration.ofSeconds(4);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(4);
     private static final Logger LOG = LoggerFactory.getLogger(TieringEngine.class);
 
     private final TieringPorts ports;
@@ -115,19 +115,19 @@ public final class TieringEngine implements AutoCloseable {
     private final ExpiryBrakeAlarms brakes;
     private final TargetWatch watch;
     private final Evacuator evacuator;
-    private final RestoresAhead ahead;
-    private final PairedCopies copies;
+    private final RestorePrefetcher restorePrefetcher;
+    private final MirrorEvacuator mirrorEvacuator;
     private final ArchiveRestores restores;
     private final Auditor auditor;
     private final RecallRequests requests;
     private final RecallJobs jobs;
-    private final ClientsFirst clients;
+    private final MoveThrottle clients;
     private final RetentionKeeper retention;
     private final HistoryLocks locks;
     private final PackMerges merges;
     private final Readability readability;
     private final BackupCheck backupCheck;
-    private final Claims claims;
+    private final RecoveryClaims claims;
     private final TransitionScheduler transitions;
     private final GroupEngines engines;
     private final GroupRuns runs;
@@ -146,10 +146,10 @@ public final class TieringEngine implements AutoCloseable {
         var failpoints = tools.failpoints();
         var directory = ports.directory();
         var node = ports.node();
-        Peers peers = node.turn().peers();
+        Peers peers = node.leadership().peers();
         alarms = new AlarmBook(clock);
-        breaker = new TargetCircuitBreaker(clock, alarms, node.turn()::place);
-        clients = ClientsFirst.whileThereIsRoom(ports.store().inUse(), settings.besideClients(),
+        breaker = new TargetCircuitBreaker(clock, alarms, node.leadership()::nodeLabel);
+        clients = MoveThrottle.unlessDisksFull(ports.store().inUse(), settings.rateUnderClientLoad(),
                 settings.adaptive(),
                 ports.store().pool().use(), System::nanoTime);
         var notices = new PlanNotices(peers);
@@ -160,16 +160,16 @@ public final class TieringEngine implements AutoCloseable {
                 ports.store().objects(), ports.store().chunks());
         var gate = new PolicyGate(ports.policies(), directory.candidates(), ports.targets(), peers,
                 ports.store().pool(), clock);
-        restores = new ArchiveRestores(ports.targets(), alarms, clock, directory.texts());
+        restores = new ArchiveRestores(ports.targets(), alarms, clock, directory.stateStore());
         var reader = new SourceReader(versions, ports.targets(), breaker, restores, clients);
         var moves = new MovePipeline(new Admission(ports.targets(), breaker, settings.move().packs(), scratch), reader,
-                new Uploader(new Attempts(node.cluster(), node.turn(), clock, tools.random()), journal, clients,
+                new Uploader(new Attempts(node.cluster(), node.leadership(), clock, tools.random()), journal, clients,
                         settings.move(), failpoints, directory.time()),
                 new Committer(journal, gate, settings.move(), directory.time()),
-                new RecallWriter(reader, journal, directory.levels(), node.turn()::epoch, alarms, failpoints), alarms,
+                new RecallWriter(reader, journal, directory.levels(), node.leadership()::epoch, alarms, failpoints), alarms,
                 scratch);
 
-        var former = new FormerCopies(directory.objects(), ports.targets(), clock);
+        var former = new PreviousLocationCheck(directory.objects(), ports.targets(), clock);
         watch = new TargetWatch(ports.targets(), breaker, alarms,
                 new TargetWatch.Directory(directory.candidates(), directory.transitions(), directory.metachunks()),
                 clock, System::nanoTime);
@@ -183,11 +183,11 @@ public final class TieringEngine implements AutoCloseable {
                 new RecallWalk(directory.candidates(), directory.transitions(), ports.policies(), readability),
                 new RequestedRecalls(requests, directory.transitions(), journal, gate, clock, wake::release),
                 moves.admission()::limits, name -> breaker.outage(ports.targets(), name), directory.levels(),
-                new JobRunner.Host(directory.texts(), node.turn()::isOurs, clock), tools.random());
+                new JobRunner.Host(directory.stateStore(), node.leadership()::isLeader, clock), tools.random());
 
         backups = new BackupMaker(directory.backups(), directory.namespace(), directory.candidates(),
                 new InlineHolds(ports.policies(), ports.targets(), directory.levels(), peers, clock)::of,
-                new BackupMaker.Place(node.cluster(), node.turn(), node.scratch(), ports.targets(), peers,
+                new BackupMaker.BackupEnvironment(node.cluster(), node.leadership(), node.scratch(), ports.targets(), peers,
                         StoredBackups.retention(settings.audit().eraseWithin())),
                 new BackupMaker.Tools(alarms, directory.time(), failpoints));
         retention = new RetentionKeeper(
@@ -202,41 +202,41 @@ public final class TieringEngine implements AutoCloseable {
                 alarms, clock, failpoints);
 
         relief = new PressureRelief(directory.candidates(), directory.transitions(), ports.store().pool(),
-                directory.texts(), directory.time());
-        spending = new Spending(directory.texts(), ports.policies(), clock);
+                directory.stateStore(), directory.time());
+        spending = new Spending(directory.stateStore(), ports.policies(), clock);
         backupCheck = new BackupCheck(backups, directory.backups(), ports.targets(), breaker, alarms,
-                directory.texts(), node.cluster(), clock);
-        collector = new RemoteCollector(ports.led().garbage(), backups,
+                directory.stateStore(), node.cluster(), clock);
+        collector = new RemoteCollector(ports.ledDirectory().garbage(), backups,
                 new PackRewrites(moves, moves.committer()::compactionDue, restores, ports.policies()::price,
                         settings.collect().grace(), alarms),
                 locks,
                 ports.targets(), breaker,
-                target -> watch.silentSince(target).isPresent(), settings.collect(),
+                target -> watch.unresponsiveSince(target).isPresent(), settings.collect(),
                 directory.time(), failpoints, alarms);
 
         var rows = new Evacuator.Directory(directory.candidates(), directory.objects(), directory.transitions(),
                 directory.time());
-        var ledRows = new Evacuator.Directory(ports.led().candidates(), directory.objects(), directory.transitions(),
+        var ledRows = new Evacuator.Directory(ports.ledDirectory().candidates(), directory.objects(), directory.transitions(),
                 directory.time());
         evacuator = new Evacuator(ledRows, journal, ports.store().chunks(), ports.targets(), breaker);
-        copies = new PairedCopies(ledRows, directory.garbage(), ports.targets(),
+        mirrorEvacuator = new MirrorEvacuator(ledRows, directory.garbage(), ports.targets(),
                 moves, backups);
-        ahead = new RestoresAhead(rows, directory.metachunks(), ports.targets(), restores);
+        restorePrefetcher = new RestorePrefetcher(rows, directory.metachunks(), ports.targets(), restores);
 
         auditor = new Auditor(new AuditPorts(directory.objects(), directory.candidates(), directory.transitions(),
                 directory.garbage(), directory.metachunks(), ports.store().objects(), ports.store().chunks(), journal,
                 ports.targets(), breaker, alarms, restores, watch,
                 node.cluster(),
-                node.scratch(), directory.texts(), node.turn()::isOurs, directory.time(), tools.random(),
+                node.scratch(), directory.stateStore(), node.leadership()::isLeader, directory.time(), tools.random(),
                 directory.queue(), backupCheck),
                 settings.audit(),
                 settings.move().longestUpload());
         brakes = new ExpiryBrakeAlarms(directory.expiry(), directory.candidates(), ports.policies(), alarms);
         merges = new PackMerges(protectedBuckets, directory.objects(), moves, backups, breaker, clock);
-        claims = new Claims(readability, directory.backups(), backupCheck, breaker);
+        claims = new RecoveryClaims(readability, directory.backups(), backupCheck, breaker);
 
-        transitions = new TransitionScheduler(ports.led().transitions(), ports.directory().time(),
-                ports.node().turn(), journal, moves, jobs,
+        transitions = new TransitionScheduler(ports.ledDirectory().transitions(), ports.directory().time(),
+                ports.node().leadership(), journal, moves, jobs,
                 new ReleaseWorkers(ports.targets(), releaser, relief, backups, breaker,
                         wake::release),
                 new PendingRestores(restores, restores::hasArchiveClass, clock), gate, evacuator, clients, breaker,
@@ -245,60 +245,60 @@ public final class TieringEngine implements AutoCloseable {
                 transitions, wake::release);
         directUploads = new DirectUploads(moves, backups, ports.targets());
         protector = new Protector(new ProtectionPorts(directory.history(), directory.queue(), directory.candidates(),
-                ports.led().candidates(), directory.transitions(), directory.backups(), directory.texts(),
+                ports.ledDirectory().candidates(), directory.transitions(), directory.backups(), directory.stateStore(),
                 directory.levels(),
-                ports.store().chunks(), ports.store().pool(), ports.targets(), ports.policies(), ports.node().turn(),
+                ports.store().chunks(), ports.store().pool(), ports.targets(), ports.policies(), ports.node().leadership(),
                 journal,
                 backups, locks, breaker, alarms, tools.clock(), wake::release,
                 readability),
                 transitions::start);
-        runs = new GroupRuns(ports, alarms, journal, relief, spending, brakes, engines::releasedElsewhere,
+        runs = new GroupRuns(ports, alarms, journal, relief, spending, brakes, engines::undeletedBytesOnOtherNodes,
                 wake::release, () -> closed);
     }
 
     /** Begins to work in the background, recovery first. */
     public synchronized void start() {
         Duration interval = settings.interval();
-        tasks = List.of(whenWoken("tiering", this::round, this::restUntilWoken),
+        tasks = List.of(whenWoken("tiering", this::runPass, this::awaitWakeUp),
                 whenWoken("tiering-watch", () -> {
-                    if (isOurTurn()) {
-                        brakes.look();
-                        auditor.tellFindings();
+                    if (isRootLeader()) {
+                        brakes.refresh();
+                        auditor.reportFindings();
                     }
-                    watch.look();
-                }, () -> watch.rest(transitions::standStill)),
+                    watch.checkAll();
+                }, () -> watch.awaitNextCheck(transitions::isStalled)),
 
-                PeriodicTask.diskBound("tiering-garbage", interval, onLeader(this::beginToCollect)),
-                PeriodicTask.of("tiering-restores", interval, onLeader(this::checkRestores).onlyIf(this::isOurTurn)),
+                PeriodicTask.diskBound("tiering-garbage", interval, onLeader(this::startGarbageCollection)),
+                PeriodicTask.of("tiering-restores", interval, onLeader(this::checkRestores).onlyIf(this::isRootLeader)),
                 PeriodicTask.of("tiering-groups", Duration.ofSeconds(1), engines::coordinate),
-                PeriodicTask.of("protection", Duration.ofSeconds(1), protector::look),
+                PeriodicTask.of("protection", Duration.ofSeconds(1), protector::startDueRounds),
                 PeriodicTask.of("backup-checks", Duration.ofSeconds(5), this::startBackupChecks),
                 PeriodicTask.of("protection-jobs", interval,
-                        onLeader(protector.copies()::look).onlyIf(this::isOurTurn)),
-                PeriodicTask.of("tiering-copies", interval, onLeader(copies::lookAgain)),
-                PeriodicTask.diskBound("tiering-moved-chunks", BackupsAfterMoves.EVERY, this::backUpMovedChunks),
-                PeriodicTask.diskBound("tiering-imported-packs", BackupsAfterMoves.EVERY, directUploads::backUpPending),
-                PeriodicTask.diskBound("tiering-merges", PackMerges.EVERY, onLeader(merges::look)),
-                PeriodicTask.of("tiering-locks", interval, onLeader(locks::look)),
-                PeriodicTask.of("tiering-retention", interval, onLeader(retention::look)));
+                        onLeader(protector.copyJobs()::startNeededJobs).onlyIf(this::isRootLeader)),
+                PeriodicTask.of("tiering-copies", interval, onLeader(mirrorEvacuator::moveIfDue)),
+                PeriodicTask.diskBound("tiering-moved-chunks", BackupsAfterMoves.INTERVAL, this::backUpMovedChunks),
+                PeriodicTask.diskBound("tiering-imported-packs", BackupsAfterMoves.INTERVAL, directUploads::backUpPending),
+                PeriodicTask.diskBound("tiering-merges", PackMerges.INTERVAL, onLeader(merges::mergeSmallPacks)),
+                PeriodicTask.of("tiering-locks", interval, onLeader(locks::maintainLocks)),
+                PeriodicTask.of("tiering-retention", interval, onLeader(retention::updateLocks)));
         tasks.forEach(PeriodicTask::startNow);
         jobs.start();
         auditor.jobs().start();
-        protector.copies().start();
+        protector.copyJobs().start();
     }
 
     /** Scans all open intents once, and starts those that are ready. */
-    void round() throws ObjectStoreException, InterruptedException {
+    void runPass() throws ObjectStoreException, InterruptedException {
         transitions.run();
     }
 
     /** Plans one run of a policy. The planned moves start at once in the background. */
     public RunReport run(RunRequest request) throws ObjectStoreException {
-        return run(request, RunCourse.WHOLE);
+        return run(request, RunControl.FULL_RUN);
     }
 
     /** Plans a run that may resume from a cursor and stop early. */
-    public RunReport run(RunRequest request, RunCourse course) throws ObjectStoreException {
+    public RunReport run(RunRequest request, RunControl course) throws ObjectStoreException {
         return runs.run(request, course);
     }
 
@@ -347,14 +347,14 @@ public final class TieringEngine implements AutoCloseable {
     /**
      * Backs up all metadata to a target, for disaster recovery.
      *
-     * @param soFar receives the report after each bucket
+     * @param progressListener receives the report after each bucket
      * @return empty if the target does not exist or cannot be opened
      */
-    public Optional<BackupReport> backUp(String targetName, Consumer<BackupReport> soFar) {
+    public Optional<BackupReport> backUp(String targetName, Consumer<BackupReport> progressListener) {
         String subject = "backups in target " + targetName;
         try {
             Optional<BackupReport> report = ports.targets().find(targetName)
-                    .map(target -> new FullBackup(ports.directory().backups(), backups, target, soFar).run());
+                    .map(target -> new FullBackup(ports.directory().backups(), backups, target, progressListener).run());
             Optional<String> problem = report.isEmpty()
                     ? Optional.of("the target cannot be opened now")
                     : report.get().problem();
@@ -381,7 +381,7 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     /** Counts the intents of a run's policy by state. */
-    public IntentCounts counts(RunRequest run) throws ObjectStoreException {
+    public IntentCounts countIntents(RunRequest run) throws ObjectStoreException {
         return IntentCounts.of(run, ports.directory().candidates(), ports.directory().transitions());
     }
 
@@ -389,8 +389,8 @@ public final class TieringEngine implements AutoCloseable {
      * Runs one evacuation step: plans the next moves, and moves mirrors of pairs. Returns whether there was any work.
      */
     public boolean evacuate() throws ObjectStoreException, InterruptedException {
-        boolean _ = ahead.ask();
-        boolean moved = copies.move();
+        boolean _ = restorePrefetcher.requestRestores();
+        boolean moved = mirrorEvacuator.move();
         return evacuator.plan() || moved;
     }
 
@@ -401,17 +401,17 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     /** Whether a target is open, and is not being evacuated. */
-    public boolean takesObjects(String target) {
+    public boolean acceptsObjects(String target) {
         return ports.targets().find(target).isPresent() && ports.targets().evacuation(target).isEmpty();
     }
 
     /** Whether this node leads the root group. */
-    public boolean isOurTurn() {
-        return ports.node().turn().isOurs();
+    public boolean isRootLeader() {
+        return ports.node().leadership().isLeader();
     }
 
     /** Returns the throttle that gives clients priority over moves. Client requests must be reported to it. */
-    public ClientsFirst clients() {
+    public MoveThrottle moveThrottle() {
         return clients;
     }
 
@@ -421,8 +421,8 @@ public final class TieringEngine implements AutoCloseable {
         wake.release();
     }
 
-    void beginToCollect() throws ObjectStoreException {
-        collector.begin();
+    void startGarbageCollection() throws ObjectStoreException {
+        collector.startCollection();
     }
 
     public RetentionKeeper retention() {
@@ -438,14 +438,14 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     /** Collects the remote garbage that is due now. */
-    public RemoteCollector.Count collect() throws ObjectStoreException {
+    public RemoteCollector.CollectionTotals collect() throws ObjectStoreException {
         return collector.run();
     }
 
     /** The names in a policy's scope that no container has now; one may come later. */
-    public List<Glob> unmatched(Scope scope) throws ObjectStoreException {
+    public List<Glob> unmatchedPatterns(Scope scope) throws ObjectStoreException {
         List<Glob> left = new ArrayList<>(scope.containers());
-        GovernedContainers.each(ports.directory().candidates(), bucket -> scope.concerns(bucket.account().value()),
+        GovernedContainers.forEach(ports.directory().candidates(), bucket -> scope.coversAccount(bucket.account().value()),
                 Optional.empty(), bucket -> {
                     left.removeIf(glob -> glob.matches(bucket.name().value()));
                     return !left.isEmpty();
@@ -454,17 +454,17 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     /** Returns why the policy's moves are blocked, and until when; empty if they are not. */
-    public Optional<Spending.Waits> waits(Policy policy) throws ObjectStoreException {
+    public Optional<Spending.WaitReason> waitReason(Policy policy) throws ObjectStoreException {
         Instant now = tools.clock().instant();
-        Instant opens = policy.window().opens(now);
+        Instant opens = policy.window().nextOpenTime(now);
         return opens.isAfter(now)
-                ? Optional.of(new Spending.Waits("the policy moves bytes only " + policy.window(), Optional.of(opens)))
-                : spending.waits(policy);
+                ? Optional.of(new Spending.WaitReason("the policy moves bytes only " + policy.window(), Optional.of(opens)))
+                : spending.waitReason(policy);
     }
 
     /** Returns why moves to a target are blocked, for example by its budget. */
-    public Optional<Spending.Waits> waits(String target) {
-        return ports.targets().rest(target).map(rest -> new Spending.Waits(rest.reason(), Optional.of(rest.until())));
+    public Optional<Spending.WaitReason> waitReason(String target) {
+        return ports.targets().movePause(target).map(rest -> new Spending.WaitReason(rest.reason(), Optional.of(rest.until())));
     }
 
     /**
@@ -472,10 +472,10 @@ public final class TieringEngine implements AutoCloseable {
      *
      * @param notes receives the usage or an unreachable goal, if the policy has a capacity rule
      */
-    public Policy pressed(Policy.PolicyVersion version, Instant instant, Consumer<String> notes)
+    public Policy previewUnderPressure(Policy.PolicyVersion version, Instant instant, Consumer<String> notes)
             throws ObjectStoreException {
         var pressed = relief
-                .preview(new RunRequest(version, instant, RunRequest.Reach.EVERYTHING), engines::releasedElsewhere);
+                .preview(new RunRequest(version, instant, RunRequest.Reach.EVERYTHING), engines::undeletedBytesOnOtherNodes);
         if (version.policy().rules().stream().anyMatch(rule -> rule.pressure() != null)) {
             notes.accept(pressed.shortfall().map("it cannot reach its low mark: "::concat)
                     .orElseGet(() -> "the pool is %.0f%% full, counting the volumes' reserve"
@@ -486,9 +486,9 @@ public final class TieringEngine implements AutoCloseable {
 
     /** Whether a rule of the policy has space to free now. If none has, its alarm ends. */
     public boolean isUnderPressure(Policy policy) throws ObjectStoreException {
-        boolean on = relief.isOn(policy);
+        boolean on = relief.hasActiveRule(policy);
         if (!on) {
-            alarms.clear(PressureRelief.goalOf(policy.name()));
+            alarms.clear(PressureRelief.shortfallAlarmSubject(policy.name()));
         }
         return on;
     }
@@ -507,21 +507,21 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     /** Checks every target now, including paused ones. */
-    public void lookAtTargets() throws ObjectStoreException {
+    public void checkTargets() throws ObjectStoreException {
         engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
-        breaker.used().forEach(breaker::retry);
-        watch.look();
+        breaker.usedTargets().forEach(breaker::retry);
+        watch.checkAll();
     }
 
-    public void lookAtTargetsSoon() {
+    public void scheduleTargetCheck() {
         engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
-        watch.ask();
+        watch.requestCheck();
     }
 
     /** Retries a target at once, after an operator has changed its credentials or settings. */
     public void retry(String target) {
         engines.signal(GroupEngines.Signal.TARGETS_CHANGED);
-        breaker.used().stream().filter(used -> TargetRecords.members(used).contains(target))
+        breaker.usedTargets().stream().filter(used -> TargetRecords.members(used).contains(target))
                 .forEach(breaker::retry);
         wake.release();
     }
@@ -535,7 +535,7 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     /** Returns the status of site replicas. */
-    public SiteCopies copies() {
+    public SiteReplicaVerifier siteReplicas() {
         return ports.copies();
     }
 
@@ -554,8 +554,8 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     private void startBackupChecks() {
-        if (isOurTurn()) {
-            auditor.wakeDoubted();
+        if (isRootLeader()) {
+            auditor.wakeSuspectTargets();
             backupCheck.startDue(ports.policies().inForce().stream()
                     .flatMap(version -> version.policy().protect().target().stream()).collect(Collectors.toSet()));
             try {
@@ -571,11 +571,11 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     /** Marks a target's packs as unconfirmed until they are listed again, which begins within seconds. */
-    public void doubtPacks(String target) throws ObjectStoreException {
-        backupCheck.doubtPacks(target);
+    public void markPacksSuspect(String target) throws ObjectStoreException {
+        backupCheck.markPacksSuspect(target);
     }
 
-    public Claims claims() {
+    public RecoveryClaims claims() {
         return claims;
     }
 
@@ -603,16 +603,16 @@ public final class TieringEngine implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        transitions.end();
+        transitions.stop();
         try {
             tasks.forEach(PeriodicTask::close);
-            PeriodicTask.drain(tasks, CLOSING);
+            PeriodicTask.drain(tasks, SHUTDOWN_TIMEOUT);
             protector.close();
             backupCheck.close();
-            collector.end(CLOSING);
+            collector.stop(SHUTDOWN_TIMEOUT);
             jobs.close();
             auditor.jobs().close();
-            if (!transitions.awaitQuiet(CLOSING)) {
+            if (!transitions.awaitIdle(SHUTDOWN_TIMEOUT)) {
                 LOG.info("moves are still running; they resume after the next start");
             }
         } catch (InterruptedException e) {
@@ -622,11 +622,11 @@ public final class TieringEngine implements AutoCloseable {
 
     void checkRestores() throws ObjectStoreException, InterruptedException {
         do {
-            if (restores.look()) {
+            if (restores.pollRestores()) {
                 engines.signal(GroupEngines.Signal.RESTORED);
                 wake.release();
             }
-        } while (!closed && ahead.ask());
+        } while (!closed && restorePrefetcher.requestRestores());
         restores.expireCopies();
     }
 
@@ -643,8 +643,8 @@ public final class TieringEngine implements AutoCloseable {
     private PeriodicTask.Work onLeader(PeriodicTask.Work work) {
         return () -> {
             try {
-                if (!ports.node().turn().peers().led().isEmpty()) {
-                    begin();
+                if (!ports.node().leadership().peers().ledGroups().isEmpty()) {
+                    resetOnNewEpoch();
                     work.run();
                 }
             } catch (ObjectStoreException | UncheckedIOException e) {
@@ -656,16 +656,16 @@ public final class TieringEngine implements AutoCloseable {
     }
 
     /** Reloads the state of audits and targets in a new epoch, since another leader may have changed it. */
-    private void begin() {
-        Optional<Epoch> now = Optional.of(ports.node().turn().epoch());
+    private void resetOnNewEpoch() {
+        Optional<Epoch> now = Optional.of(ports.node().leadership().epoch());
         if (!epoch.getAndSet(now).equals(now)) {
-            auditor.forget();
-            watch.ask();
+            auditor.clearCache();
+            watch.requestCheck();
         }
     }
 
     /** Waits until the interval ends or new work is planned. */
-    private void restUntilWoken() throws InterruptedException {
+    private void awaitWakeUp() throws InterruptedException {
         if (wake.tryAcquire(settings.interval().toMillis(), TimeUnit.MILLISECONDS)) {
             wake.drainPermits();
         }

@@ -11,7 +11,7 @@ import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.object.ObjectReader;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.Expiry;
@@ -21,7 +21,7 @@ import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.Metachunks;
 import io.spillway.cluster.api.transition.NamespaceBackups;
 import io.spillway.cluster.api.transition.RemoteObjects;
-import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.run.LocalPool;
 import io.spillway.tier.run.PolicyVersions;
@@ -32,20 +32,20 @@ import io.spillway.tier.target.Targets;
  * The engine's dependencies.
  *
  * @param copies the site replicas, which rules may require
- * @param led a view of the directory that lists only the buckets that this node leads
+ * @param ledDirectory a view of the directory that lists only the buckets that this node leads
  */
 public record TieringPorts(Directory directory, Store store, Targets targets, PolicyVersions policies,
-        SiteCopies copies, Node node, Directory led) {
+        SiteReplicaVerifier copies, Node node, Directory ledDirectory) {
 
     /**
      * Access to the metadata.
      *
-     * @param texts stores the engine's progress for the next leader
+     * @param stateStore stores the engine's progress for the next leader
      * @param time the directory's monotonic time, which decides when work is due
      */
     public record Directory(Transitions transitions, Candidates candidates, Metachunks metachunks, Garbage garbage,
             Expiry expiry, RemoteObjects objects,
-            ContainerBackups backups, NamespaceBackups namespace, KeptTexts texts,
+            ContainerBackups backups, NamespaceBackups namespace, StateStore stateStore,
             InstantSource time, FormatLevels levels, History history, ProtectionQueue queue) {}
 
     /**
@@ -61,5 +61,5 @@ public record TieringPorts(Directory directory, Store store, Targets targets, Po
      *
      * @param scratch a private directory for snapshots of container files
      */
-    public record Node(ClusterId cluster, Leadership turn, Path scratch) {}
+    public record Node(ClusterId cluster, Leadership leadership, Path scratch) {}
 }

@@ -39,9 +39,9 @@ import io.spillway.tier.target.Targets.Evacuation;
  */
 public final class Evacuator {
     /** Batches are bounded because intents take space in the bucket's file. */
-    static final int MOST = 1 << 18;
+    static final int MAX_PLANNED_PER_BATCH = 1 << 18;
     /** Scans repeat even after finding nothing, because a running move may be abandoned and need planning again. */
-    private static final Backoff RESTS = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
+    private static final Backoff IDLE_BACKOFF = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
 
     private final Directory directory;
     private final IntentJournal journal;
@@ -49,7 +49,7 @@ public final class Evacuator {
     private final Targets targets;
     private final TargetCircuitBreaker breaker;
     /** One scan for each evacuating target. */
-    private final Map<String, Walk> walks = new HashMap<>();
+    private final Map<String, Scan> scans = new HashMap<>();
 
     /** The metadata that evacuation reads. */
     public record Directory(Candidates candidates, RemoteObjects objects, Transitions transitions,
@@ -65,24 +65,24 @@ public final class Evacuator {
     }
 
     /** The progress of one scan over all buckets. */
-    private static final class Walk {
+    private static final class Scan {
         private final String to;
         /** All moves of a scan have one cause, so that they can share packs. */
         private final Cause cause;
-        private final HeldVersions versions;
-        private final Instant begins;
+        private final TargetVersionScanner versions;
+        private final Instant notBefore;
         /** Counts the walks in a row that have found nothing, with this one. */
-        private final int idle;
+        private final int idleScans;
         /** The first intent of each page in the last batch. */
-        private final List<Intent> marks = new ArrayList<>();
+        private final List<Intent> sampleIntents = new ArrayList<>();
         private long planned;
 
-        Walk(String to, Cause cause, HeldVersions versions, Instant begins, int idle) {
+        Scan(String to, Cause cause, TargetVersionScanner versions, Instant notBefore, int idleScans) {
             this.to = to;
             this.cause = cause;
             this.versions = versions;
-            this.begins = begins;
-            this.idle = idle;
+            this.notBefore = notBefore;
+            this.idleScans = idleScans;
         }
     }
 
@@ -92,11 +92,11 @@ public final class Evacuator {
         for (String name : targets.names()) {
             Optional<Evacuation> evacuation = targets.evacuation(name);
             if (evacuation.isEmpty()) {
-                walks.remove(name);
+                scans.remove(name);
             } else if (!evacuation.get().paused()) {
                 // Do not call the target here: it may hang, and block the engine.
                 Optional<Target> to = targets.find(evacuation.get().to())
-                        .filter(target -> !breaker.pauses(target.name()));
+                        .filter(target -> !breaker.isPaused(target.name()));
                 any |= to.isPresent() && plan(name, to.get());
             }
         }
@@ -104,7 +104,7 @@ public final class Evacuator {
     }
 
     /** Returns the targets whose evacuation is paused. */
-    public Set<String> paused() {
+    public Set<String> pausedTargets() {
         return targets.names().stream()
                 .filter(name -> targets.evacuation(name).filter(Evacuation::paused).isPresent())
                 .collect(Collectors.toSet());
@@ -112,41 +112,41 @@ public final class Evacuator {
 
     private boolean plan(String from, Target to) throws ObjectStoreException {
         Instant now = directory.time().instant();
-        Walk known = walks.get(from);
+        Scan known = scans.get(from);
         // The operator may have changed the destination.
-        Walk walk = known != null && known.to.equals(to.name()) ? known : walk(from, to, now, 1);
-        walks.put(from, walk);
-        if (walk.begins.isAfter(now) || waits(walk)) {
+        Scan scan = known != null && known.to.equals(to.name()) ? known : newScan(from, to, now, 1);
+        scans.put(from, scan);
+        if (scan.notBefore.isAfter(now) || isStalled(scan)) {
             return false;
         }
-        walk.marks.clear();
-        long before = walk.planned;
-        while (walk.planned - before < MOST) {
-            Optional<HeldVersions.Page> page = walk.versions.next();
+        scan.sampleIntents.clear();
+        long before = scan.planned;
+        while (scan.planned - before < MAX_PLANNED_PER_BATCH) {
+            Optional<TargetVersionScanner.Page> page = scan.versions.next();
             if (page.isEmpty()) {
-                walks.put(from,
-                        walk.planned > 0
-                                ? walk(from, to, now, 1)
-                                : walk(from, to, now.plus(RESTS.after(walk.idle)), walk.idle + 1));
+                scans.put(from,
+                        scan.planned > 0
+                                ? newScan(from, to, now, 1)
+                                : newScan(from, to, now.plus(IDLE_BACKOFF.after(scan.idleScans)), scan.idleScans + 1));
                 break;
             }
             try {
-                plan(walk, page.get(), from, to);
+                plan(scan, page.get(), from, to);
             } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
-                walk.versions.passOver(e);
+                scan.versions.skipBucket(e);
             }
         }
-        return walk.planned > before;
+        return scan.planned > before;
     }
 
-    private Walk walk(String from, Target to, Instant begins, int idle) {
-        return new Walk(to.name(), new Cause.ByRequest(Evacuation.request(from, to.name()), begins),
-                new HeldVersions(directory.candidates(), directory.objects(), from), begins, idle);
+    private Scan newScan(String from, Target to, Instant notBefore, int idleScans) {
+        return new Scan(to.name(), new Cause.ByRequest(Evacuation.requestId(from, to.name()), notBefore),
+                new TargetVersionScanner(directory.candidates(), directory.objects(), from), notBefore, idleScans);
     }
 
     /** Returns whether the last batch has not started, which means that a target is unavailable. */
-    private boolean waits(Walk walk) throws ObjectStoreException {
-        for (Intent mark : walk.marks) {
+    private boolean isStalled(Scan scan) throws ObjectStoreException {
+        for (Intent mark : scan.sampleIntents) {
             try {
                 if (directory.transitions().find(mark.container(), mark.id())
                         .filter(intent -> intent.state() instanceof Planned).isEmpty()) {
@@ -157,10 +157,10 @@ public final class Evacuator {
                 return false;
             }
         }
-        return !walk.marks.isEmpty();
+        return !scan.sampleIntents.isEmpty();
     }
 
-    private void plan(Walk walk, HeldVersions.Page page, String from, Target to) throws ObjectStoreException {
+    private void plan(Scan scan, TargetVersionScanner.Page page, String from, Target to) throws ObjectStoreException {
         ContainerEntry container = page.container();
         List<Generation> there = new ArrayList<>();
         List<Generation> copies = new ArrayList<>();
@@ -169,34 +169,34 @@ public final class Evacuator {
             if (candidate.target().equals(Optional.of(from))) {
                 if (!candidate.local() && !candidate.intended()) {
                     there.add(candidate.generation());
-                } else if (candidate.hasCopy()) {
+                } else if (candidate.hasProtectionCopy()) {
                     copies.add(candidate.generation());
                 } else if (candidate.local()) {
-                    fromHere(container, candidate.generation(), to, walk.cause).ifPresent(planned::add);
+                    replanFromLocalBytes(container, candidate.generation(), to, scan.cause).ifPresent(planned::add);
                 }
             }
         }
         if (!there.isEmpty()) {
-            planned.addAll(journal.plan(container.ref(), there, walk.cause, new Movement.Tier(to.name(),
+            planned.addAll(journal.plan(container.ref(), there, scan.cause, new Movement.Tier(to.name(),
                     to.fingerprint(), to.storageClass(), Duration.ZERO, Optional.of(from))));
         }
         if (!copies.isEmpty()) {
-            planned.addAll(journal.plan(container.ref(), copies, walk.cause,
-                    Movement.Tier.copy(to.name(), to.fingerprint(), to.storageClass())));
+            planned.addAll(journal.plan(container.ref(), copies, scan.cause,
+                    Movement.Tier.protectionCopy(to.name(), to.fingerprint(), to.storageClass())));
         }
-        planned.stream().findFirst().ifPresent(walk.marks::add);
-        walk.planned += planned.size();
+        planned.stream().findFirst().ifPresent(scan.sampleIntents::add);
+        scan.planned += planned.size();
     }
 
     /**
      * Replans a committed move from its local bytes, if they are intact. Otherwise the version is evacuated after its
      * release.
      */
-    private Optional<Intent> fromHere(ContainerEntry container, Generation version, Target to, Cause cause)
+    private Optional<Intent> replanFromLocalBytes(ContainerEntry container, Generation version, Target to, Cause cause)
             throws ObjectStoreException {
         Optional<Intent> open = directory.transitions().latest(container.ref(), version);
         return open.isPresent() && open.get().state() instanceof Committed committed
-                && open.get().movement() instanceof Movement.Tier tier && chunks.holds(container.ref(), version)
+                && open.get().movement() instanceof Movement.Tier tier && chunks.isIntact(container.ref(), version)
                 && journal.advance(Step.REVOKE, open.get(),
                         committed.revoke("its target is being emptied")) instanceof Advance.Advanced
                                 ? journal.plan(container.ref(), version, cause, new Movement.Tier(to.name(),

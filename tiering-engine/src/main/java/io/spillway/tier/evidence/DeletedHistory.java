@@ -12,15 +12,15 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.RemoteObjects;
 
 /** Versions in a target that only the history of a deleted bucket keeps. They cannot move while it is deleted. */
-public record DeletedHistory(ContainerName bucket, RemoteObjects.Amount amount) {
+public record DeletedHistory(ContainerName bucket, RemoteObjects.RemoteUsage amount) {
 
     public static List<DeletedHistory> in(String target, Candidates candidates, RemoteObjects objects)
             throws ObjectStoreException {
         List<DeletedHistory> found = new ArrayList<>();
-        for (ContainerEntry bucket : candidates.deleted()) {
+        for (ContainerEntry bucket : candidates.deletedContainers()) {
             try {
-                objects.byTarget(bucket.ref(), pack -> TargetRecords.members(pack.target()).contains(target)).values()
-                        .stream().reduce(RemoteObjects.Amount::plus)
+                objects.usageByTarget(bucket.ref(), pack -> TargetRecords.members(pack.target()).contains(target)).values()
+                        .stream().reduce(RemoteObjects.RemoteUsage::plus)
                         .ifPresent(amount -> found.add(new DeletedHistory(bucket.name(), amount)));
             } catch (ObjectStoreException.Damaged _) {
                 // Nothing can be rolled back from a damaged file.
@@ -38,6 +38,6 @@ public record DeletedHistory(ContainerName bucket, RemoteObjects.Amount amount) 
         return ("the history of the deleted bucket %1$s has %2$s there (bring the bucket back, so that they can move:"
                 + " spillway bucket rollback %1$s --to TIME; or give them up: spillway bucket history purge %1$s"
                 + " --before 0s; or wait until that history ends)")
-                .formatted(bucket.local(), Plural.count(amount.objects(), "version"));
+                .formatted(bucket.localName(), Plural.count(amount.objects(), "version"));
     }
 }

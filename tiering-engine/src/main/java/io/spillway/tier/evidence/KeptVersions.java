@@ -21,21 +21,21 @@ import io.spillway.cluster.api.transition.Intent.Generation;
  */
 public record KeptVersions(String cursor) {
     public static final KeptVersions START = new KeptVersions("k");
-    private static final int PAGE = 2048;
+    private static final int PAGE_SIZE = 2048;
 
     /** The live buckets by name, then the deleted ones. */
     public static List<ContainerEntry> buckets(Candidates candidates) throws ObjectStoreException {
         Set<ContainerEntry> buckets = new LinkedHashSet<>(liveBuckets(candidates));
-        buckets.addAll(candidates.deleted());
+        buckets.addAll(candidates.deletedContainers());
         return List.copyOf(buckets);
     }
 
     /** The buckets whose versions can move. A deleted bucket is frozen until it is rolled back. */
     public static List<ContainerEntry> liveBuckets(Candidates candidates) throws ObjectStoreException {
         List<ContainerEntry> buckets = new ArrayList<>();
-        List<ContainerEntry> page = candidates.containers(Optional.empty(), PAGE);
+        List<ContainerEntry> page = candidates.containers(Optional.empty(), PAGE_SIZE);
         while (buckets.addAll(page)) {
-            page = candidates.containers(Optional.of(page.getLast().name()), PAGE);
+            page = candidates.containers(Optional.of(page.getLast().name()), PAGE_SIZE);
         }
         return buckets;
     }
@@ -44,18 +44,18 @@ public record KeptVersions(String cursor) {
         void visit(List<Candidate> page) throws ObjectStoreException;
     }
 
-    public static void each(Candidates candidates, ContainerRef bucket, Visitor visitor) throws ObjectStoreException {
+    public static void forEachPage(Candidates candidates, ContainerRef bucket, Visitor visitor) throws ObjectStoreException {
         for (Optional<KeptVersions> at = Optional.of(START); at.isPresent();) {
             List<Candidate> page = at.get().page(candidates, bucket);
             visitor.visit(page);
-            at = at.get().past(page);
+            at = at.get().cursorAfter(page);
         }
     }
 
     /** Whether a version is only kept for a rollback or an undelete, where no client can reach it. */
     public static boolean isSetAside(Candidates candidates, ContainerRef bucket, Generation version)
             throws ObjectStoreException {
-        return candidates.place(bucket, version.key(), version.version()).isEmpty();
+        return candidates.versionPosition(bucket, version.key(), version.version()).isEmpty();
     }
 
     public boolean isAtCurrent() {
@@ -66,12 +66,12 @@ public record KeptVersions(String cursor) {
     public List<Candidate> page(Candidates candidates, ContainerRef bucket) throws ObjectStoreException {
         Optional<String> after = Optional.of(cursor.substring(1)).filter(at -> !at.isEmpty());
         return isAtCurrent()
-                ? candidates.page(bucket, Candidates.CandidateFilter.ALL, after.map(ObjectKey::new), PAGE)
-                : candidates.former(bucket, after.map(VersionId::new), PAGE);
+                ? candidates.page(bucket, Candidates.CandidateFilter.ALL, after.map(ObjectKey::new), PAGE_SIZE)
+                : candidates.noncurrentVersions(bucket, after.map(VersionId::new), PAGE_SIZE);
     }
 
     /** Returns the cursor after this page; empty at the end of the bucket. */
-    public Optional<KeptVersions> past(List<Candidate> page) {
+    public Optional<KeptVersions> cursorAfter(List<Candidate> page) {
         if (page.isEmpty()) {
             return Optional.of(new KeptVersions("v")).filter(_ -> isAtCurrent());
         }

@@ -22,7 +22,7 @@ import io.spillway.tier.target.UndeleteLookup;
 /** Lists the kept versions whose bytes are damaged or gone, wherever they were. */
 public record LostVersions(Readability readability) {
     /** Buckets or pages of versions that one call looks at. */
-    private static final int STEPS = 20;
+    private static final int MAX_STEPS_PER_PAGE = 20;
     /** The packs of one bucket that a drill asks for. */
     private static final int MAX_PROBED = 1000;
 
@@ -32,7 +32,7 @@ public record LostVersions(Readability readability) {
     * @param history whether only the bucket's history keeps it
     * @param remedy how to undelete its pack
     */
-    public record Lost(ContainerName bucket, Generation version, boolean history, Loss loss, Optional<String> remedy) {}
+    public record LostVersion(ContainerName bucket, Generation version, boolean history, Loss loss, Optional<String> remedy) {}
 
     /**
      * A position in the listing. It includes the reference, because a deleted bucket may share its name with another.
@@ -40,13 +40,13 @@ public record LostVersions(Readability readability) {
     public record Cursor(ContainerName name, ContainerRef bucket, KeptVersions at) {}
 
     /** One page of lost versions. An empty page need not be the last. */
-    public record Page(List<Lost> versions, Optional<Cursor> next) {}
+    public record Page(List<LostVersion> versions, Optional<Cursor> next) {}
 
     public Page page(Optional<Cursor> from) throws ObjectStoreException {
         var buckets = new TreeMap<String, ContainerEntry>();
         KeptVersions.buckets(readability.candidates())
                 .forEach(bucket -> buckets.put(bucket.name().value() + " " + bucket.ref(), bucket));
-        List<Lost> lost = new ArrayList<>();
+        List<LostVersion> lost = new ArrayList<>();
         var undelete = new UndeleteLookup(readability.packs().targets());
         int steps = 0;
         for (ContainerEntry bucket : buckets.tailMap(from.map(at -> at.name.value() + " " + at.bucket).orElse(""))
@@ -54,7 +54,7 @@ public record LostVersions(Readability readability) {
             Optional<KeptVersions> at = from.filter(cursor -> cursor.bucket.equals(bucket.ref())).map(Cursor::at)
                     .or(() -> Optional.of(KeptVersions.START));
             while (at.isPresent()) {
-                if (steps++ == STEPS) {
+                if (steps++ == MAX_STEPS_PER_PAGE) {
                     return new Page(lost, Optional.of(new Cursor(bucket.name(), bucket.ref(), at.get())));
                 }
                 at = collect(bucket, at.get(), lost, undelete);
@@ -63,7 +63,7 @@ public record LostVersions(Readability readability) {
         return new Page(lost, Optional.empty());
     }
 
-    private Optional<KeptVersions> collect(ContainerEntry bucket, KeptVersions at, List<Lost> lost,
+    private Optional<KeptVersions> collect(ContainerEntry bucket, KeptVersions at, List<LostVersion> lost,
             UndeleteLookup undelete)
             throws ObjectStoreException {
         try {
@@ -81,14 +81,14 @@ public record LostVersions(Readability readability) {
                     boolean aside = KeptVersions.isSetAside(readability.candidates(), bucket.ref(), version);
                     if (!aside || hasHistory) {
                         Optional<Held> missing = loss.kind() == Loss.Kind.MISSING
-                                ? readability.packs().objects().holding(bucket.ref(), version.version())
+                                ? readability.packs().objects().findByVersion(bucket.ref(), version.version())
                                 : Optional.empty();
-                        lost.add(new Lost(bucket.name(), version, aside, loss,
+                        lost.add(new LostVersion(bucket.name(), version, aside, loss,
                                 missing.map(Held::object).flatMap(undelete::find)));
                     }
                 }
             }
-            return at.past(page);
+            return at.cursorAfter(page);
         } catch (ObjectStoreException.Damaged _) {
             // A bucket with damaged metadata has an alarm of its own.
             return Optional.empty();
@@ -102,11 +102,11 @@ public record LostVersions(Readability readability) {
 
     /** Names the first object of a bucket that clients could not read. It also asks the targets for some packs. */
     public Optional<String> firstProblem(ContainerEntry bucket) throws ObjectStoreException {
-        List<Lost> lost = new ArrayList<>();
+        List<LostVersion> lost = new ArrayList<>();
         var undelete = new UndeleteLookup(readability.packs().targets());
         for (var at = Optional.of(KeptVersions.START); at.isPresent() && lost.isEmpty();) {
             at = collect(bucket, at.get(), lost, undelete);
-            lost.removeIf(Lost::history);
+            lost.removeIf(LostVersion::history);
         }
         if (!lost.isEmpty()) {
             return Optional.of(lost.getFirst().version.key() + " " + lost.getFirst().loss.describe());

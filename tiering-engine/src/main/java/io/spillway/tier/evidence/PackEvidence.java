@@ -33,20 +33,20 @@ public record PackEvidence(RemoteObjects objects, Targets targets, TargetWatch w
     /**
      * Returns a function that finds a pack's known loss without calling its target. The function is not thread-safe.
      */
-    Function<Held, Optional<Loss>> known() {
+    Function<Held, Optional<Loss>> knownLossLookup() {
         Map<String, Set<CloudKey>> failedReads = watch.failedReads();
         Map<String, List<Target>> opened = new HashMap<>();
         return pack -> {
             RemoteObject object = pack.object();
             Optional<Target> holder = opened.computeIfAbsent(object.target(), this::members).stream()
-                    .filter(member -> member.own(object).isPresent()).findFirst();
+                    .filter(member -> member.resolve(object).isPresent()).findFirst();
             Optional<Loss> audited = pack.proof().doubt()
                     .map(doubt -> Loss.of(Loss.Kind.valueOf(doubt.cause().name()), pack, doubt.since()));
             if (audited.isPresent() || holder.isEmpty()) {
                 return audited.or(() -> loss(Loss.Kind.UNREACHABLE, pack));
             }
-            RemoteObject copy = holder.get().own(object).orElseThrow();
-            if (!holder.get().canRead(copy)) {
+            RemoteObject copy = holder.get().resolve(object).orElseThrow();
+            if (!holder.get().canDecrypt(copy)) {
                 return loss(Loss.Kind.SHREDDED, pack);
             }
             return failedReads.getOrDefault(object.target(), Set.of()).contains(holder.get().cloudKey(copy.key()))
@@ -57,15 +57,15 @@ public record PackEvidence(RemoteObjects objects, Targets targets, TargetWatch w
 
     /** Whether an audit or a read may have found a pack of the bucket damaged. */
     boolean mayBeDamaged(ContainerRef bucket) throws ObjectStoreException {
-        return !watch.failedReads().isEmpty() || !objects.doubtful(bucket, 0, 1).isEmpty();
+        return !watch.failedReads().isEmpty() || !objects.listFailedVerification(bucket, 0, 1).isEmpty();
     }
 
     /** Visits the packs that the bucket's versions need, those of its history included. */
-    void each(ContainerRef bucket, Consumer<Held> visitor) throws ObjectStoreException {
-        List<Held> page = objects.page(bucket, 0, RemoteObjects.PAGE);
+    void forEachLivePack(ContainerRef bucket, Consumer<Held> visitor) throws ObjectStoreException {
+        List<Held> page = objects.page(bucket, 0, RemoteObjects.PAGE_SIZE);
         while (!page.isEmpty()) {
             page.stream().filter(pack -> pack.versions() > 0).forEach(visitor);
-            page = objects.page(bucket, page.getLast().id(), RemoteObjects.PAGE);
+            page = objects.page(bucket, page.getLast().id(), RemoteObjects.PAGE_SIZE);
         }
     }
 
@@ -84,7 +84,7 @@ public record PackEvidence(RemoteObjects objects, Targets targets, TargetWatch w
         Loss.Kind kind = Loss.Kind.MISSING;
         for (Target member : members(pack.object().target())) {
             try {
-                if (down.contains(member.name()) || watch.silentSince(member.name()).isPresent()) {
+                if (down.contains(member.name()) || watch.unresponsiveSince(member.name()).isPresent()) {
                     kind = Loss.Kind.UNREACHABLE;
                 } else if (isStored(member, pack.object())) {
                     return Optional.empty();
@@ -100,7 +100,7 @@ public record PackEvidence(RemoteObjects objects, Targets targets, TargetWatch w
     /** Whether a single target has the pack, or its copy of a mirrored one, at its length. Makes one request. */
     public static boolean isStored(Target target, RemoteObject pack) throws CloudException {
         // The repair of a mirror writes a new generation.
-        Optional<CloudRef> ref = target.own(pack).map(target::exact)
+        Optional<CloudRef> ref = target.resolve(pack).map(target::exactRef)
                 .map(exact -> pack.target().equals(target.name()) ? exact.ref() : CloudRef.newest(exact.key()));
         try {
             return ref.isPresent() && target.store().recorded(ref.get()).length() == pack.length();
@@ -110,8 +110,8 @@ public record PackEvidence(RemoteObjects objects, Targets targets, TargetWatch w
     }
 
     /** Returns the readable members of a target or pair. */
-    List<Target> members(String place) {
-        return TargetRecords.members(place).stream()
+    List<Target> members(String targetName) {
+        return TargetRecords.members(targetName).stream()
                 .flatMap(name -> targets.find(name).or(() -> targets.findReadOnly(name)).stream()).toList();
     }
 

@@ -37,7 +37,7 @@ import io.spillway.tier.alarm.AlarmBook;
 
 /**
  * Determines whether versions can be read. A version needs its encryption key, and either its chunks or its pack. A
- * large object also needs its {@link Segments}, and a restore needs the backups that {@link Claims} checks.
+ * large object also needs its {@link Segments}, and a restore needs the backups that {@link RecoveryClaims} checks.
  *
  * @param destroyedKeys the IDs of the keys of shredded accounts
  */
@@ -45,14 +45,14 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
         PackEvidence packs, Segments segments, ObjectReader reader, AlarmBook alarms,
         Supplier<Set<String>> destroyedKeys) {
     /** More lost versions than this come from a lost volume, which is known without the queue. */
-    private static final int MAX_MARKED = 10_000;
+    private static final int MAX_MARKED_LOST = 10_000;
     private static final RequestContext CONTEXT = new RequestContext(
             new RequestContext.Principal.SystemPrincipal("audit"), "readability", Instant.MAX);
 
     /** Returns the versions known to be unreadable, without calling a target. */
     public Map<VersionId, Loss> losses(ContainerEntry bucket, List<Candidate> versions) throws ObjectStoreException {
         Map<VersionId, Loss> faults = localFaults(bucket.ref(), versions);
-        Function<Held, Optional<Loss>> known = packs.known();
+        Function<Held, Optional<Loss>> known = packs.knownLossLookup();
         Set<String> destroyed = destroyedKeys.get();
         boolean doubts = packs.mayBeDamaged(bucket.ref());
         Map<VersionId, Loss> losses = new HashMap<>();
@@ -61,11 +61,11 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
             boolean local = version.local() && !faults.containsKey(id);
             Optional<Loss> loss = Optional.ofNullable(faults.get(id));
             if (version.target().isPresent() && (!local || doubts)) {
-                loss = packs.objects().holding(bucket.ref(), id).flatMap(pack -> known.apply(pack)
+                loss = packs.objects().findByVersion(bucket.ref(), id).flatMap(pack -> known.apply(pack)
                         .or(() -> alarms.corruptInTargetSince(new AlarmBook.Version(bucket.ref(), version.generation()))
                                 .map(since -> Loss.of(Loss.Kind.ALTERED, pack, since))));
                 // A scrub records no damage of chunks that have a remote copy, so they are read once that has failed.
-                if (loss.isPresent() && local && holds(bucket.ref(), version).orElse(true)) {
+                if (loss.isPresent() && local && verifyLocalBytes(bucket.ref(), version).orElse(true)) {
                     loss = Optional.empty();
                 }
             }
@@ -86,7 +86,7 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
         }
         List<Candidate> versions = new ArrayList<>();
         for (ObjectStat object : objects) {
-            candidates.exact(bucket.ref(), object.ref().key(), object.version()).ifPresent(versions::add);
+            candidates.findVersion(bucket.ref(), object.ref().key(), object.version()).ifPresent(versions::add);
         }
         return losses(bucket, versions).entrySet().stream().filter(loss -> loss.getValue().isDamage())
                 .map(Map.Entry::getKey).collect(Collectors.toSet());
@@ -94,7 +94,7 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
 
     /** False if a walk over the bucket would find no damage. */
     boolean mayHaveDamage(ContainerRef bucket) throws ObjectStoreException {
-        return chunks.mayHaveFaults() || packs.mayBeDamaged(bucket) || !suspects(bucket).isEmpty()
+        return chunks.mayHaveFaults() || packs.mayBeDamaged(bucket) || !suspectVersions(bucket).isEmpty()
                 || !markedLost(bucket).isEmpty();
     }
 
@@ -109,12 +109,12 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
             chunks.faults(bucket, local.stream().map(Candidate::generation).toList())
                     .forEach((version, fault) -> faults.put(version, Loss.of(Loss.Kind.valueOf(fault.name()))));
         }
-        Set<Generation> suspects = suspects(bucket);
+        Set<Generation> suspects = suspectVersions(bucket);
         Set<VersionId> marked = markedLost(bucket);
         for (Candidate version : local) {
             VersionId id = version.generation().version();
             if (!faults.containsKey(id) && (marked.contains(id) || suspects.contains(version.generation()))
-                    && !holds(bucket, version).orElse(!marked.contains(id))) {
+                    && !verifyLocalBytes(bucket, version).orElse(!marked.contains(id))) {
                 faults.put(id, Loss.of(Loss.Kind.DAMAGED));
             }
         }
@@ -122,8 +122,8 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
     }
 
     /** The versions that a move on this node has failed to read. */
-    public Set<Generation> suspects(ContainerRef bucket) {
-        return alarms.versions().stream().filter(version -> version.container().equals(bucket))
+    public Set<Generation> suspectVersions(ContainerRef bucket) {
+        return alarms.versionsWithAlarms().stream().filter(version -> version.container().equals(bucket))
                 .map(AlarmBook.Version::generation).collect(Collectors.toSet());
     }
 
@@ -131,14 +131,14 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
     private Set<VersionId> markedLost(ContainerRef bucket) throws ObjectStoreException {
         return history.state(bucket).target().isEmpty()
                 ? Set.of()
-                : queue.page(bucket, Standing.LOST, Instant.EPOCH, Optional.empty(), MAX_MARKED).stream()
+                : queue.listQueued(bucket, Standing.LOST, Instant.EPOCH, Optional.empty(), MAX_MARKED_LOST).stream()
                         .map(queued -> queued.version().generation().version()).collect(Collectors.toSet());
     }
 
     /** Reads the local bytes. Empty if a volume is offline, or the version was deleted meanwhile. */
-    private Optional<Boolean> holds(ContainerRef bucket, Candidate version) throws ObjectStoreException {
+    private Optional<Boolean> verifyLocalBytes(ContainerRef bucket, Candidate version) throws ObjectStoreException {
         try {
-            return Optional.of(chunks.holds(bucket, version.generation()));
+            return Optional.of(chunks.isIntact(bucket, version.generation()));
         } catch (ObjectStoreException.Unavailable | ObjectStoreException.NoSuchVersion _) {
             return Optional.empty();
         }
@@ -151,10 +151,10 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
     /** Adds fresh evidence from the targets, for a caller that is about to rely on versions. For one thread. */
     public static final class Probe {
         /** The cache can be small, because only neighbouring keys share packs. */
-        private static final int MAX_ANSWERS = 10_000;
+        private static final int MAX_CACHED_PROBES = 10_000;
 
         private final Readability known;
-        private final Map<RemoteObject, Optional<Loss>> answers = new HashMap<>();
+        private final Map<RemoteObject, Optional<Loss>> probeResults = new HashMap<>();
         private final Set<String> down = ConcurrentHashMap.newKeySet();
 
         private Probe(Readability known) {
@@ -181,25 +181,25 @@ public record Readability(Candidates candidates, History history, ProtectionQueu
                 VersionId id = version.generation().version();
                 Loss loss = losses.get(id);
                 if (loss == null && (!version.local() || faults.containsKey(id))) {
-                    known.packs.objects().holding(bucket.ref(), id).ifPresent(pack -> needed.put(id, pack));
-                } else if (loss != null && loss.kind() == Loss.Kind.ALTERED && reads(bucket, version.generation())) {
+                    known.packs.objects().findByVersion(bucket.ref(), id).ifPresent(pack -> needed.put(id, pack));
+                } else if (loss != null && loss.kind() == Loss.Kind.ALTERED && canReadFully(bucket, version.generation())) {
                     losses.remove(id);
                 }
             }
-            if (answers.size() > MAX_ANSWERS) {
-                answers.clear();
+            if (probeResults.size() > MAX_CACHED_PROBES) {
+                probeResults.clear();
             }
-            answers.putAll(known.packs.probe(
-                    needed.values().stream().filter(pack -> !answers.containsKey(pack.object())).distinct().toList(),
+            probeResults.putAll(known.packs.probe(
+                    needed.values().stream().filter(pack -> !probeResults.containsKey(pack.object())).distinct().toList(),
                     down));
-            needed.forEach((id, pack) -> answers.getOrDefault(pack.object(), Optional.empty())
+            needed.forEach((id, pack) -> probeResults.getOrDefault(pack.object(), Optional.empty())
                     .ifPresent(loss -> losses.put(id, loss)));
             return losses;
         }
 
-        private boolean reads(ContainerEntry bucket, Generation version) {
+        private boolean canReadFully(ContainerEntry bucket, Generation version) {
             try (ObjectContent content = known.reader.get(CONTEXT,
-                    ObjectRef.current(bucket.name(), version.key()).at(version.version()))) {
+                    ObjectRef.current(bucket.name(), version.key()).atVersion(version.version()))) {
                 ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
                 while (content.read(buffer.clear()) >= 0) {
                     // The store verifies each block.

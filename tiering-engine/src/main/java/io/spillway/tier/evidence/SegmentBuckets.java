@@ -46,23 +46,23 @@ final class SegmentBuckets {
      *
      * @param incomplete why the list may be incomplete
      */
-    record Found(Map<ContainerEntry, Generation> examples, Optional<String> incomplete) {}
+    record ScanResult(Map<ContainerEntry, Generation> examples, Optional<String> incomplete) {}
 
     /** @param now the position of the bucket's last change */
-    synchronized Found find(long now, Readability readability) throws ObjectStoreException {
+    synchronized ScanResult find(long now, Readability readability) throws ObjectStoreException {
         Optional<String> incomplete = now == position ? Optional.empty() : scan(now, readability);
         Map<ContainerEntry, Generation> homes = new LinkedHashMap<>();
         for (Map.Entry<String, Generation> example : examples.entrySet()) {
             segments.bucketOf(bucket.account(), example.getKey())
                     .ifPresent(home -> homes.put(home, example.getValue()));
         }
-        return new Found(homes, incomplete);
+        return new ScanResult(homes, incomplete);
     }
 
     private Optional<String> scan(long now, Readability readability) throws ObjectStoreException {
         Candidates candidates = segments.candidates();
         if (cursor.isEmpty()) {
-            passBegun = candidates.standing(bucket.ref()).time();
+            passBegun = candidates.scanState(bucket.ref()).time();
             passPosition = now;
         }
         List<Candidate> page = candidates.manifests(bucket.ref(), "", cursor, since);
@@ -78,7 +78,7 @@ final class SegmentBuckets {
                             .of("its large objects have segments in more than " + MAX_CONTAINERS + " containers");
                 }
                 try {
-                    segments.named(bucket, version).forEach(segment -> examples.put(segment.container(), version));
+                    segments.listedSegments(bucket, version).forEach(segment -> examples.put(segment.container(), version));
                 } catch (ObjectStoreException e) {
                     // A manifest that is lost itself is counted as such.
                     if (readability.losses(bucket, List.of(manifest)).isEmpty()) {

@@ -29,14 +29,14 @@ public record Segments(Candidates candidates, LargeObjects manifests) {
     /** The gateway's limit on nested manifests. */
     public static final int MAX_DEPTH = 10;
     /** The gateway's limit on the segments of a dynamic large object. */
-    public static final int MAX_DYNAMIC = 10_000;
+    public static final int MAX_DYNAMIC_SEGMENTS = 10_000;
 
     /** Returns the segments that a version lists directly; none unless it is a manifest. */
-    public List<Segment> named(ContainerEntry bucket, Generation version) throws ObjectStoreException {
+    public List<Segment> listedSegments(ContainerEntry bucket, Generation version) throws ObjectStoreException {
         Optional<ObjectStat> stat = candidates.stat(bucket, version).filter(Segments::isManifest);
         return stat.isEmpty()
                 ? List.of()
-                : manifests.segments(bucket.account(), stat.get().ref().at(version.version()), stat.get().attributes());
+                : manifests.segments(bucket.account(), stat.get().ref().atVersion(version.version()), stat.get().attributes());
     }
 
     private static boolean isManifest(ObjectStat stat) {
@@ -50,17 +50,17 @@ public record Segments(Candidates candidates, LargeObjects manifests) {
     }
 
     /** The current objects at a segment's key, or under its prefix. */
-    public List<Candidate> current(ContainerEntry bucket, Segment segment) throws ObjectStoreException {
+    public List<Candidate> currentObjects(ContainerEntry bucket, Segment segment) throws ObjectStoreException {
         if (segment.hash().isPresent()) {
             return candidates.current(bucket.ref(), new ObjectKey(segment.key())).stream().toList();
         }
         var prefix = new CandidateFilter.Matching(new Predicate.KeyStartsWith(segment.key()), Instant.EPOCH);
-        return candidates.page(bucket.ref(), prefix, Optional.empty(), MAX_DYNAMIC).stream()
+        return candidates.page(bucket.ref(), prefix, Optional.empty(), MAX_DYNAMIC_SEGMENTS).stream()
                 .filter(object -> segment.matches(object.generation().key())).toList();
     }
 
     /** Whether these objects are what a static manifest asks for. A dynamic one takes any. */
-    public boolean satisfy(ContainerEntry bucket, List<Candidate> objects, Segment segment)
+    public boolean matchesManifest(ContainerEntry bucket, List<Candidate> objects, Segment segment)
             throws ObjectStoreException {
         // The marker of a nested manifest has the ETag of its joined content.
         return segment.hash().isEmpty()
@@ -84,10 +84,10 @@ public record Segments(Candidates candidates, LargeObjects manifests) {
 
     private void collect(ContainerEntry bucket, Generation version, int depth, Content content)
             throws ObjectStoreException {
-        for (Segment segment : depth < MAX_DEPTH ? named(bucket, version) : List.<Segment>of()) {
+        for (Segment segment : depth < MAX_DEPTH ? listedSegments(bucket, version) : List.<Segment>of()) {
             Optional<ContainerEntry> home = bucketOf(segment.owner(), segment.container());
-            List<Candidate> objects = home.isPresent() ? current(home.get(), segment) : List.of();
-            if (home.isEmpty() || !satisfy(home.get(), objects, segment)) {
+            List<Candidate> objects = home.isPresent() ? currentObjects(home.get(), segment) : List.of();
+            if (home.isEmpty() || !matchesManifest(home.get(), objects, segment)) {
                 content.missing.add(segment.container() + "/" + segment.key());
                 continue;
             }

@@ -9,13 +9,13 @@ public interface Failpoints {
         BEFORE, AFTER
     }
 
-    void at(Step step, Side side);
+    void onStep(Step step, Side side);
 
     default void before(Step step) {
-        at(step, Side.BEFORE);
+        onStep(step, Side.BEFORE);
     }
 
     default void after(Step step) {
-        at(step, Side.AFTER);
+        onStep(step, Side.AFTER);
     }
 }

@@ -20,7 +20,7 @@ public interface BucketEpochs {
         return epoch();
     }
 
-    static ObjectStoreException deposed() {
+    static ObjectStoreException leaderChangedError() {
         return new ObjectStoreException.Unavailable("the bucket's leader has changed; try again",
                 Duration.ofSeconds(1));
     }

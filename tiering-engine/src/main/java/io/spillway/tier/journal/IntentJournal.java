@@ -35,12 +35,12 @@ import io.spillway.cluster.api.transition.TransitionState.Attempt;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.api.transition.Transitions.Advance;
-import io.spillway.cluster.api.transition.Transitions.MovedCopy;
-import io.spillway.cluster.api.transition.Transitions.Rewritten;
+import io.spillway.cluster.api.transition.Transitions.MovedMirror;
+import io.spillway.cluster.api.transition.Transitions.CompactedPack;
 import io.spillway.cluster.api.transition.Transitions.SharedPack;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
-import io.spillway.tier.pace.ClientsFirst;
+import io.spillway.tier.pace.MoveThrottle;
 import io.spillway.tier.target.Target;
 
 /**
@@ -51,28 +51,28 @@ import io.spillway.tier.target.Target;
  */
 public final class IntentJournal {
     /** The directory already retries until its timeout, so one more try after rereading is enough. */
-    private static final int TRIES = 2;
+    private static final int MAX_TRIES = 2;
     /** A command of this many objects delays clients by a few milliseconds. */
-    private static final int TOGETHER = 64;
+    private static final int SMALL_BATCH_SIZE = 64;
 
     private final Transitions transitions;
     private final Failpoints failpoints;
     private final RandomGenerator random;
     private final InstantSource clock;
-    private final ClientsFirst clients;
+    private final MoveThrottle clients;
     private final PlanNotices notices;
     /** The number of planning calls per container since startup. */
-    private final Map<ContainerRef, Long> plans = new ConcurrentHashMap<>();
+    private final Map<ContainerRef, Long> planCounts = new ConcurrentHashMap<>();
     /** Serialises bulk commands, so that a client's write waits behind at most one. */
-    private final Lock turn = new ReentrantLock(/* fair= */ true);
+    private final Lock bulkLock = new ReentrantLock(/* fair= */ true);
 
     public IntentJournal(Transitions transitions, Failpoints failpoints, RandomGenerator random, InstantSource clock,
-            ClientsFirst clients) {
+            MoveThrottle clients) {
         this(transitions, failpoints, random, clock, clients, new PlanNotices(Peers.NONE));
     }
 
     public IntentJournal(Transitions transitions, Failpoints failpoints, RandomGenerator random, InstantSource clock,
-            ClientsFirst clients, PlanNotices notices) {
+            MoveThrottle clients, PlanNotices notices) {
         this.notices = notices;
         this.transitions = transitions;
         this.failpoints = failpoints;
@@ -88,10 +88,10 @@ public final class IntentJournal {
     }
 
     /** Plans an intent for a waiting client, without the bulk lock or a pause. Returns false if it was refused. */
-    public boolean planAtOnce(ContainerRef container, Generation generation, Cause cause, Movement movement)
+    public boolean planUnthrottled(ContainerRef container, Generation generation, Cause cause, Movement movement)
             throws ObjectStoreException {
-        List<Intent> planned = planSome(container, List.of(generation), cause, movement, _ -> Optional.empty());
-        notices.planned(container, false);
+        List<Intent> planned = planBatch(container, List.of(generation), cause, movement, _ -> Optional.empty());
+        notices.recordPlan(container, false);
         return !planned.isEmpty();
     }
 
@@ -105,21 +105,21 @@ public final class IntentJournal {
     public List<Intent> plan(ContainerRef container, List<Generation> versions, Cause cause, Movement movement,
             Function<Generation, Optional<Instant>> fileTime) throws ObjectStoreException {
         List<Intent> planned = new ArrayList<>();
-        inParts(Step.PLAN, versions.size(), SharedPack.MOST,
+        executeInParts(Step.PLAN, versions.size(), SharedPack.MAX_INTENTS,
                 (from, to) -> planned
-                        .addAll(planSome(container, versions.subList(from, to), cause, movement, fileTime)));
-        notices.planned(container, true);
+                        .addAll(planBatch(container, versions.subList(from, to), cause, movement, fileTime)));
+        notices.recordPlan(container, true);
         return planned;
     }
 
-    public Optional<Intent> open(ContainerRef container, Generation version) throws ObjectStoreException {
+    public Optional<Intent> findOpenIntent(ContainerRef container, Generation version) throws ObjectStoreException {
         return transitions.latest(container, version).filter(intent -> intent.state() instanceof TransitionState.Open);
     }
 
-    private List<Intent> planSome(ContainerRef container, List<Generation> versions, Cause cause, Movement movement,
+    private List<Intent> planBatch(ContainerRef container, List<Generation> versions, Cause cause, Movement movement,
             Function<Generation, Optional<Instant>> fileTime) throws ObjectStoreException {
         // Ascending IDs keep neighbouring keys together in scans.
-        List<String> ids = Stream.generate(() -> HexId.inOrderOfTime(clock.instant().toEpochMilli(), random))
+        List<String> ids = Stream.generate(() -> HexId.timeOrdered(clock.instant().toEpochMilli(), random))
                 .limit(versions.size()).sorted().toList();
         Map<IntentId, Generation> wanted = new LinkedHashMap<>();
         for (int i = 0; i < ids.size(); i++) {
@@ -141,19 +141,19 @@ public final class IntentJournal {
 
     /** Notes that this node or another has planned something. */
     public void countPlan(ContainerRef container) {
-        plans.merge(container, 1L, Long::sum);
+        planCounts.merge(container, 1L, Long::sum);
     }
 
     /** Returns the container's count of planning calls since startup. It increases before each call returns. */
-    public long plans(ContainerRef container) {
-        return plans.getOrDefault(container, 0L);
+    public long planCount(ContainerRef container) {
+        return planCounts.getOrDefault(container, 0L);
     }
 
-    /** Records a garbage note for an upload that is about to start; see {@link Transitions#expect}. */
-    public long expect(ContainerRef container, Target target, Attempt attempt, Instant due)
+    /** Records a garbage note for an upload that is about to start; see {@link Transitions#reservePackKey}. */
+    public long expectUpload(ContainerRef container, Target target, Attempt attempt, Instant due)
             throws ObjectStoreException {
         failpoints.before(Step.ATTEMPT);
-        long expected = transitions.expect(container, target.name(), target.fingerprint(), attempt, due);
+        long expected = transitions.reservePackKey(container, target.name(), target.fingerprint(), attempt, due);
         failpoints.after(Step.ATTEMPT);
         return expected;
     }
@@ -164,7 +164,7 @@ public final class IntentJournal {
      */
     public Set<IntentId> commit(SharedPack pack) throws ObjectStoreException {
         Set<IntentId> committed = new HashSet<>();
-        inParts(Step.COMMIT, pack.intents().size(), SharedPack.MOST,
+        executeInParts(Step.COMMIT, pack.intents().size(), SharedPack.MAX_INTENTS,
                 (from, to) -> committed.addAll(transitions.commit(pack.part(from, to))));
         return committed;
     }
@@ -176,7 +176,7 @@ public final class IntentJournal {
     public Set<IntentId> commitRecalls(List<Transitions.LocalCopy> copies) throws ObjectStoreException {
         Set<IntentId> recalled = new HashSet<>();
         // A user is waiting for the recall, so it takes no bulk lock and does not pause.
-        int size = clients.areThere() ? TOGETHER : SharedPack.MOST;
+        int size = clients.isThrottling() ? SMALL_BATCH_SIZE : SharedPack.MAX_INTENTS;
         for (var part : copies.stream().gather(Gatherers.windowFixed(size)).toList()) {
             failpoints.before(Step.RECALL);
             recalled.addAll(transitions.commitRecalls(part));
@@ -186,23 +186,23 @@ public final class IntentJournal {
     }
 
     /** Points versions at their rewritten pack; see {@link Transitions#repack}. */
-    public long repack(Rewritten pack) throws ObjectStoreException {
+    public long repack(CompactedPack pack) throws ObjectStoreException {
         failpoints.before(Step.COMMIT);
         long moved;
-        turn.lock();
+        bulkLock.lock();
         try {
             moved = transitions.repack(pack);
         } finally {
-            turn.unlock();
+            bulkLock.unlock();
         }
         failpoints.after(Step.COMMIT);
         return moved;
     }
 
-    /** Commits the move of a mirror; see {@link Transitions#moveCopy}. */
-    public boolean moveCopy(MovedCopy copy) throws ObjectStoreException {
+    /** Commits the move of a mirror; see {@link Transitions#moveMirror}. */
+    public boolean moveCopy(MovedMirror copy) throws ObjectStoreException {
         failpoints.before(Step.COMMIT);
-        boolean moved = transitions.moveCopy(copy);
+        boolean moved = transitions.moveMirror(copy);
         failpoints.after(Step.COMMIT);
         return moved;
     }
@@ -210,67 +210,67 @@ public final class IntentJournal {
     /** Releases the source bytes of committed moves; see {@link Transitions#release}. */
     public Set<IntentId> release(List<Intent> committed, Evidence again) throws ObjectStoreException {
         Set<IntentId> released = new HashSet<>();
-        inParts(Step.RELEASE, committed.size(), SharedPack.MOST,
+        executeInParts(Step.RELEASE, committed.size(), SharedPack.MAX_INTENTS,
                 (from, to) -> released.addAll(transitions.release(committed.subList(from, to), again)));
         return released;
     }
 
     /** A command about the objects from one index to another. */
-    private interface Command {
-        void make(int from, int to) throws ObjectStoreException;
+    private interface RangeCommand {
+        void execute(int from, int to) throws ObjectStoreException;
     }
 
     /**
      * Runs a bulk command in parts.
      *
-     * @param most the maximum objects per part; fewer while clients are active
+     * @param maxPerPart the maximum objects per part; fewer while clients are active
      */
-    private void inParts(Step step, int objects, int most, Command command) throws ObjectStoreException {
+    private void executeInParts(Step step, int objects, int maxPerPart, RangeCommand command) throws ObjectStoreException {
         int from = 0;
         while (from < objects) {
             failpoints.before(step);
             if (objects == 1) {
-                command.make(0, 1);
+                command.execute(0, 1);
                 from = 1;
             } else {
-                from = inTurn(command, from, Math.min(from + most, objects));
+                from = executeLocked(command, from, Math.min(from + maxPerPart, objects));
             }
             failpoints.after(step);
         }
     }
 
     /** Runs one part under the bulk lock, and returns its end index. */
-    private int inTurn(Command command, int from, int last) throws ObjectStoreException {
-        turn.lock();
+    private int executeLocked(RangeCommand command, int from, int last) throws ObjectStoreException {
+        bulkLock.lock();
         try {
-            int to = clients.areThere() ? Math.min(from + TOGETHER, last) : last;
+            int to = clients.isThrottling() ? Math.min(from + SMALL_BATCH_SIZE, last) : last;
             long begun = System.nanoTime();
-            command.make(from, to);
-            clients.restAfter(begun);
+            command.execute(from, to);
+            clients.pauseAfterStep(begun);
             return to;
         } finally {
-            turn.unlock();
+            bulkLock.unlock();
         }
     }
 
-    /** Keeps versions local until the given time; see {@link Transitions#stay}. */
-    public void stay(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException {
-        transitions.stay(container, versions, until);
+    /** Keeps versions local until the given time; see {@link Transitions#pinLocal}. */
+    public void keepLocalUntil(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException {
+        transitions.pinLocal(container, versions, until);
     }
 
-    /** Changes the versions' storage policy, in parts; see {@link Transitions#store}. */
-    public long store(ContainerRef container, StoragePolicyName storagePolicy, List<Candidate> judged)
+    /** Changes the versions' storage policy, in parts; see {@link Transitions#setStoragePolicy}. */
+    public long setStoragePolicy(ContainerRef container, StoragePolicyName storagePolicy, List<Candidate> judged)
             throws ObjectStoreException {
         AtomicLong stored = new AtomicLong();
-        inParts(Step.PLAN, judged.size(), TOGETHER, (from, to) -> stored
-                .addAndGet(transitions.store(container, storagePolicy, judged.subList(from, to))));
+        executeInParts(Step.PLAN, judged.size(), SMALL_BATCH_SIZE, (from, to) -> stored
+                .addAndGet(transitions.setStoragePolicy(container, storagePolicy, judged.subList(from, to))));
         return stored.get();
     }
 
     /** Advances an intent, and resolves a lost response by rereading it; see {@link Transitions#advance}. */
     public Advance advance(Step step, Intent intent, TransitionState next) throws ObjectStoreException {
         failpoints.before(step);
-        Advance outcome = known(intent, next);
+        Advance outcome = advanceWithRetry(intent, next);
         failpoints.after(step);
         return outcome;
     }
@@ -280,16 +280,16 @@ public final class IntentJournal {
         return transitions.find(intent.container(), intent.id()).orElse(intent);
     }
 
-    private Advance known(Intent intent, TransitionState next) throws ObjectStoreException {
+    private Advance advanceWithRetry(Intent intent, TransitionState next) throws ObjectStoreException {
         for (int tried = 1;; tried++) {
             try {
-                return settled(transitions.advance(intent, next), next);
+                return resolveConflict(transitions.advance(intent, next), next);
             } catch (ObjectStoreException.OutcomeUnknown e) {
                 Optional<Intent> stored = transitions.find(intent.container(), intent.id());
                 if (stored.isPresent() && !stored.get().equals(intent)) {
-                    return settled(new Advance.Conflict(stored.get()), next);
+                    return resolveConflict(new Advance.Conflict(stored.get()), next);
                 }
-                if (tried == TRIES) {
+                if (tried == MAX_TRIES) {
                     throw e;
                 }
             }
@@ -300,7 +300,7 @@ public final class IntentJournal {
      * Treats a row that is already in the requested state as our own earlier commit, since a state names its attempt
      * and owner.
      */
-    private static Advance settled(Advance outcome, TransitionState next) {
+    private static Advance resolveConflict(Advance outcome, TransitionState next) {
         return switch (outcome) {
             case Advance.Conflict conflict when conflict.stored().state().equals(next) ->
                 new Advance.Advanced(conflict.stored());

@@ -19,8 +19,8 @@ public final class PlanNotices {
         this.peers = peers;
     }
 
-    void planned(ContainerRef bucket, boolean urgent) {
-        if (peers.isElsewhere(bucket)) {
+    void recordPlan(ContainerRef bucket, boolean urgent) {
+        if (peers.isLedElsewhere(bucket)) {
             synchronized (this) {
                 if (pending.size() < MAX_PENDING) {
                     pending.merge(bucket, urgent, Boolean::logicalOr);

@@ -29,13 +29,13 @@ public final class Admission {
     /** Batches that are encoded at once. Two for each core keep it busy while one of them waits for the disk. */
     private static final int ENCODING_BATCHES = Math.max(4, 2 * Runtime.getRuntime().availableProcessors());
     /** The launcher derives the heap from the machine's memory, so it also sizes the buffers outside it. */
-    private static final long HEAP = Runtime.getRuntime().maxMemory();
+    private static final long MAX_HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     private final Targets targets;
     private final TargetCircuitBreaker breaker;
     private final PackLimits defaults;
     private final PackMemory memory;
-    private final MarkerReads markers = new MarkerReads();
+    private final OwnershipCache ownershipCache = new OwnershipCache();
     /** The pack size of each target to which larger uploads have failed. */
     private final Map<String, Long> reducedPackBytes = new ConcurrentHashMap<>();
 
@@ -51,7 +51,7 @@ public final class Admission {
         this.targets = targets;
         this.breaker = breaker;
         this.defaults = defaults;
-        this.memory = new PackMemory(HEAP / 8, ENCODING_BATCHES, scratch, System::nanoTime);
+        this.memory = new PackMemory(MAX_HEAP_BYTES / 8, ENCODING_BATCHES, scratch, System::nanoTime);
     }
 
     /** Decides for a batch of this many bytes by its first intent, whose cause and movement the others share. */
@@ -78,7 +78,7 @@ public final class Admission {
         if (intent.state() instanceof Abandonable && isEvacuationCancelled(intent, movement)) {
             return new Decision.Abandon("the evacuation to " + subject + " was cancelled");
         }
-        return breaker.admits(target) && (!planned || breaker.hasRoom(target, bytes))
+        return breaker.admits(target) && (!planned || breaker.hasFreeSpace(target, bytes))
                 ? new Decision.Proceed(target)
                 : new Decision.Defer(subject + " is paused or full");
     }
@@ -90,8 +90,8 @@ public final class Admission {
     Optional<Target> admitImport(String name, long bytes) {
         return targets.find(name).filter(target -> target.layout() == Target.Layout.PACKS
                 && target.members().stream().noneMatch(member -> ObjectStat.isArchive(member.storageClass()))
-                && targets.evacuation(name).isEmpty() && targets.rest(name).isEmpty() && !targets.isNearBudget(name)
-                && breaker.admits(target) && breaker.hasRoom(target, bytes));
+                && targets.evacuation(name).isEmpty() && targets.movePause(name).isEmpty() && !targets.isNearBudget(name)
+                && breaker.admits(target) && breaker.hasFreeSpace(target, bytes));
     }
 
     private boolean isEvacuationCancelled(Intent intent, Movement.Tier movement) {
@@ -109,11 +109,11 @@ public final class Admission {
 
     /** Makes the next upload to each target verify its ownership again. */
     public void beginScan() {
-        markers.passBegins();
+        ownershipCache.beginScan();
     }
 
     void verifyOwnership(Target target) throws CloudException {
-        markers.prove(target);
+        ownershipCache.verify(target);
     }
 
     /** Opens a batch. Its memory is accounted by direction and target, so that a hanging target blocks no other. */
@@ -130,7 +130,7 @@ public final class Admission {
     }
 
     void recordAnswer(Target target) {
-        breaker.answered(target);
+        breaker.recordResponse(target);
     }
 
     /**
@@ -138,7 +138,7 @@ public final class Admission {
      * to show that the network has recovered.
      */
     void recordUpload(Target target) {
-        breaker.worked(target);
+        breaker.recordUpload(target);
         memory.recordSuccess(Direction.TO.route(target.name()));
         long full = configuredLimits(target.name()).bytes();
         reducedPackBytes.computeIfPresent(target.name(), (_, bytes) -> bytes >= full ? null : bytes + full / 64 + 1);
@@ -150,21 +150,21 @@ public final class Admission {
             reducedPackBytes.put(target.name(), limits(target.name()).bytes() / 2);
         }
         memory.recordFailure(Direction.TO.route(target.name()));
-        markers.forget(target);
-        breaker.failed(target, e);
+        ownershipCache.invalidate(target);
+        breaker.recordFailure(target, e);
     }
 
     /** Returns the size of a batch to or from a target, which is reduced after failed uploads. */
     public PackLimits limits(String target) {
         PackLimits full = configuredLimits(target);
         return new PackLimits(Math.min(full.bytes(), reducedPackBytes.getOrDefault(target, Long.MAX_VALUE)),
-                full.objects(), full.dead());
+                full.objects(), full.compactionDelay());
     }
 
     private PackLimits configuredLimits(String target) {
         Target.PackSize size = targets.find(target).flatMap(Target::packs)
                 .orElseGet(() -> new Target.PackSize(defaults.bytes(), defaults.objects()));
-        return new PackLimits(Math.min(size.bytes(), HEAP / 12), size.objects(), defaults.dead());
+        return new PackLimits(Math.min(size.bytes(), MAX_HEAP_BYTES / 12), size.objects(), defaults.compactionDelay());
     }
 
     public boolean usesPacks(String target) {

@@ -45,23 +45,23 @@ public final class Attempts {
      *
      * @param formerKey the objects' current encryption key, which is used if the target no longer encrypts
      */
-    Attempt shared(IntentId named, AccountName account, Target target, Optional<String> formerKey)
+    Attempt forSharedPack(IntentId named, AccountName account, Target target, Optional<String> formerKey)
             throws CloudException, IOException {
-        Optional<EncryptionKey> key = target.keys().of(account).or(() -> formerKey.flatMap(target.keys()::find));
+        Optional<EncryptionKey> key = target.keys().keyForAccount(account).or(() -> formerKey.flatMap(target.keys()::find));
         if (key.isEmpty() && formerKey.isPresent()) {
             throw new CloudException.Corrupt("the encryption key " + formerKey.get() + " was destroyed meanwhile");
         }
-        return pack(named, key, target,
-                random.nextInt(PackName.SHARED, Integer.MAX_VALUE), owner.epoch());
+        return newPackAttempt(named, key, target,
+                random.nextInt(PackName.MIN_SHARED_NUMBER, Integer.MAX_VALUE), owner.epoch());
     }
 
     /** Creates the attempt of a mirror, which keeps the original's key. */
-    Attempt copy(Target target, CloudKey key) {
+    Attempt forMirror(Target target, CloudKey key) {
         return new Attempt(1, owner.epoch(), target.bucket(), target.bucketKey(key));
     }
 
     /** Creates the attempt of a single object, under its native name if the layout and the name allow it. */
-    Attempt next(Intent intent, Candidates.ContainerEntry container, Target target, Target.Layout layout, int number)
+    Attempt forSingleObject(Intent intent, Candidates.ContainerEntry container, Target target, Target.Layout layout, int number)
             throws CloudException, IOException, ObjectStoreException {
         Epoch epoch = owner.epoch(container.ref());
         Optional<CloudKey> own = switch (layout) {
@@ -70,10 +70,10 @@ public final class Attempts {
         };
         return own.isPresent()
                 ? new Attempt(number, epoch, target.bucket(), target.bucketKey(own.get()))
-                : pack(intent.id(), target.keys().of(container.account()), target, number, epoch);
+                : newPackAttempt(intent.id(), target.keys().keyForAccount(container.account()), target, number, epoch);
     }
 
-    private Attempt pack(IntentId named, Optional<EncryptionKey> key, Target target, int number, Epoch epoch) {
+    private Attempt newPackAttempt(IntentId named, Optional<EncryptionKey> key, Target target, int number, Epoch epoch) {
         var name = new PackName(cluster.toString(), key.map(ObjectKeys::generate), DAY.format(clock.instant()),
                 named.value(), number);
         return new Attempt(number, epoch, target.bucket(), target.bucketKey(name.key()));

@@ -22,7 +22,7 @@ import io.spillway.cluster.api.transition.TransitionState.Abandonable;
 import io.spillway.cluster.api.transition.TransitionState.PackEntry;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.TransitionState.Verified;
-import io.spillway.cluster.api.transition.Transitions.Rewritten;
+import io.spillway.cluster.api.transition.Transitions.CompactedPack;
 import io.spillway.cluster.api.transition.Transitions.SharedPack;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
@@ -50,7 +50,7 @@ public record Committer(IntentJournal journal, PolicyGate gate, MoveSettings set
                 allowed.add(packed.get(i));
                 entries.add(pack.entries().get(i));
             } else {
-                Progress _ = abandon(packed.get(i), objection);
+                MoveResult _ = abandon(packed.get(i), objection);
             }
         }
         Uploader.Upload upload = pack.upload();
@@ -65,9 +65,9 @@ public record Committer(IntentJournal journal, PolicyGate gate, MoveSettings set
     }
 
     /** Commits an object that was uploaded singly, or abandons it if the policy now forbids the move. */
-    Progress commitObject(Intent intent, Verified verified) throws ObjectStoreException {
+    MoveResult commitObject(Intent intent, Verified verified) throws ObjectStoreException {
         String objection = gate.objections(List.of(intent)).get(intent);
-        return Progress.of(objection == null
+        return MoveResult.of(objection == null
                 ? journal.advance(Step.COMMIT, intent, verified.commit(releaseDue(intent)))
                 : journal.advance(Step.ABANDON, intent, verified.abandon(objection)));
     }
@@ -76,16 +76,16 @@ public record Committer(IntentJournal journal, PolicyGate gate, MoveSettings set
     long commitRewrite(ContainerRef container, Target target, List<RemoteObject> formers, Uploader.UploadedPack pack)
             throws ObjectStoreException {
         Uploader.Upload upload = pack.upload();
-        return journal.repack(new Rewritten(container, target.storageClass(), upload.note(), formers, upload.remote(),
+        return journal.repack(new CompactedPack(container, target.storageClass(), upload.note(), formers, upload.remote(),
                 upload.evidence(), compactionDue(), pack.versions(), pack.entries()));
     }
 
     /** Abandons an intent in whichever state it has reached, unless it is committed or over. */
-    Progress abandon(Intent intent, String reason) throws ObjectStoreException {
+    MoveResult abandon(Intent intent, String reason) throws ObjectStoreException {
         Intent stored = journal.reread(intent);
         return stored.state() instanceof Abandonable state
-                ? Progress.of(journal.advance(Step.ABANDON, stored, state.abandon(reason)))
-                : new Progress.Arrived(stored);
+                ? MoveResult.of(journal.advance(Step.ABANDON, stored, state.abandon(reason)))
+                : new MoveResult.Finished(stored);
     }
 
     private Instant releaseDue(Intent intent) {
@@ -95,7 +95,7 @@ public record Committer(IntentJournal journal, PolicyGate gate, MoveSettings set
 
     /** Returns when a pack that gets dead bytes now must be rewritten. */
     public Instant compactionDue() {
-        return after(settings.packs().dead());
+        return after(settings.packs().compactionDelay());
     }
 
     private Instant after(Duration delay) {

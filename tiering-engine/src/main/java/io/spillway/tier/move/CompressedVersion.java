@@ -32,7 +32,7 @@ record CompressedVersion(PackLayout layout, Spool bytes) {
     static Optional<CompressedVersion> of(Path folder, PackLayout clear, PackContent content) throws IOException {
         long length = clear.entries().stream().mapToLong(entry -> entry.identity().length()).sum();
         try (BlockCompressor compressor = new BlockCompressor()) {
-            Optional<Spool> room = pays(content, length, compressor) ? Spool.empty(folder, length) : Optional.empty();
+            Optional<Spool> room = isWorthCompressing(content, length, compressor) ? Spool.tryCreate(folder, length) : Optional.empty();
             if (room.isEmpty()) {
                 return Optional.empty();
             }
@@ -43,7 +43,7 @@ record CompressedVersion(PackLayout layout, Spool bytes) {
                 long position = 0;
                 for (PackLayout.Entry entry : clear.entries()) {
                     long stored = compress(in, entry.identity().length(), block, compressor, spool, position);
-                    identities.add(entry.identity().taking(stored));
+                    identities.add(entry.identity().withStoredLength(stored));
                     position += stored;
                 }
                 return Optional.of(new CompressedVersion(PackLayout.of(identities), spool));
@@ -54,7 +54,7 @@ record CompressedVersion(PackLayout layout, Spool bytes) {
         }
     }
 
-    private static boolean pays(PackContent content, long length, BlockCompressor compressor) throws IOException {
+    private static boolean isWorthCompressing(PackContent content, long length, BlockCompressor compressor) throws IOException {
         long read = 0;
         long stored = 0;
         long step = Math.max(Pack.BLOCK_BYTES, Math.ceilDiv(length, SAMPLES));
@@ -65,13 +65,13 @@ record CompressedVersion(PackLayout layout, Spool bytes) {
                 stored += compressor.compress(sample, 0, sample.length).remaining();
             }
         }
-        return BlockCompressor.pays(read, stored);
+        return BlockCompressor.savesEnough(read, stored);
     }
 
     /** Compresses one metachunk, and returns its stored length. */
     private static long compress(InputStream in, long length, byte[] block, BlockCompressor compressor, Spool spool,
             long position) throws IOException {
-        ByteBuffer lengths = ByteBuffer.allocate(BlockTable.bytes(length));
+        ByteBuffer lengths = ByteBuffer.allocate(BlockTable.tableBytes(length));
         long end = lengths.capacity();
         for (long read = 0; read < length; read += Pack.BLOCK_BYTES) {
             int wanted = (int) Math.min(Pack.BLOCK_BYTES, length - read);
@@ -85,7 +85,7 @@ record CompressedVersion(PackLayout layout, Spool bytes) {
             end += spool.write(stored, position + end);
         }
         spool.write(lengths.flip(), position);
-        long all = BlockTable.total(length, end);
+        long all = BlockTable.paddedLength(length, end);
         spool.write(ByteBuffer.allocate((int) (all - end)), position + end);
         return all;
     }

@@ -23,7 +23,7 @@ import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.backup.Backup;
 import io.spillway.tier.backup.BackupMaker;
-import io.spillway.tier.proof.Proofs;
+import io.spillway.tier.proof.RemoteVerifier;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 import org.slf4j.Logger;
@@ -148,11 +148,11 @@ public final class DirectUploads {
             admission.verifyOwnership(target);
             var name = new IntentId(writer.firstVersion().value());
             Uploader.UploadedPack pack = uploader.uploadPack(batch.container.ref(), target,
-                    uploader.attempts().shared(name, batch.container.account(), target, Optional.empty()), writer);
+                    uploader.attempts().forSharedPack(name, batch.container.account(), target, Optional.empty()), writer);
             RemoteObject remote = pack.upload().remote();
-            Evidence evidence = Proofs.again(target, remote, pack.upload().evidence(), uploader.now());
-            Proofs.requireLastByte(target, target.exact(remote), remote.length());
-            target.ownership().prove();
+            Evidence evidence = RemoteVerifier.reverify(target, remote, pack.upload().evidence(), uploader.now());
+            RemoteVerifier.requireLastByte(target, target.exactRef(remote), remote.length());
+            target.ownership().verify();
             admission.recordUpload(target);
             return new Uploaded(new Receipt(pack.upload().note(), remote, evidence, pack.entries().size(),
                     pipeline.committer().compactionDue(), cause, target.storageClass()), pack.entries());

@@ -24,7 +24,7 @@ import io.spillway.cluster.api.transition.TransitionState.Attempt;
 import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.api.transition.TransitionState.Planned;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.cluster.api.transition.Transitions.Rewritten;
+import io.spillway.cluster.api.transition.Transitions.CompactedPack;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.pack.PackContentException;
 import io.spillway.tier.pack.PackIdentity;
@@ -51,7 +51,7 @@ import io.spillway.tier.target.Target;
  */
 public record MovePipeline(Admission admission, SourceReader reader, Uploader uploader, Committer committer,
         RecallWriter recalls, AlarmBook alarms, Path scratch) {
-    static final Progress AWAITING_RESTORE = new Progress.Waiting("it is being restored from an archive class");
+    static final MoveResult AWAITING_RESTORE = new MoveResult.Waiting("it is being restored from an archive class");
     private static final String VERSION_GONE = "the version is gone";
     /** The limit applies per pack. More alarms would tell an operator nothing new. */
     private static final int MAX_DAMAGE_ALARMS = 10;
@@ -61,7 +61,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
      *
      * @param heartbeat run as objects complete, so that a slow batch is not taken for a target that hangs
      */
-    public Progress move(List<Intent> intents, Runnable heartbeat) {
+    public MoveResult move(List<Intent> intents, Runnable heartbeat) {
         Intent first = intents.getFirst();
         try {
             Optional<ContainerEntry> container = reader.versions().candidates().container(first.container());
@@ -75,21 +75,21 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
                     case Movement.Tier _ -> upload(container.get(), intents, heartbeat);
                 };
             } catch (PackContentException | CorruptSourceException e) {
-                return intents.size() == 1 ? handleUnreadable(first, e) : new Progress.Waiting(e);
+                return intents.size() == 1 ? handleUnreadable(first, e) : new MoveResult.Waiting(e);
             }
         } catch (ObjectStoreException | IOException e) {
-            return new Progress.Waiting(e);
+            return new MoveResult.Waiting(e);
         }
     }
 
-    private Progress upload(ContainerEntry container, List<Intent> intents, Runnable heartbeat)
+    private MoveResult upload(ContainerEntry container, List<Intent> intents, Runnable heartbeat)
             throws ObjectStoreException, IOException {
         long bytes = intents.stream().mapToLong(intent -> intent.generation().length()).sum();
         return switch (admission.decide(intents.getFirst(), bytes)) {
             case Admission.Decision.Abandon(String reason) -> abandonAll(intents, reason);
             // A target that is too full for the batch may still take some of its objects.
             case Admission.Decision.Defer(String reason) ->
-                intents.size() == 1 ? new Progress.Waiting(reason) : moveSingly(intents, heartbeat);
+                intents.size() == 1 ? new MoveResult.Waiting(reason) : moveSingly(intents, heartbeat);
             case Admission.Decision.Proceed(Target target) -> {
                 try {
                     if (intents.size() == 1) {
@@ -100,17 +100,17 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
                             : moveSingly(intents, heartbeat);
                 } catch (CloudException e) {
                     admission.recordFailure(target, intents.size(), e);
-                    yield new Progress.Waiting(e);
+                    yield new MoveResult.Waiting(e);
                 }
             }
         };
     }
 
-    private Progress uploadBatch(ContainerEntry container, Target target, List<Intent> intents, Runnable heartbeat)
+    private MoveResult uploadBatch(ContainerEntry container, Target target, List<Intent> intents, Runnable heartbeat)
             throws ObjectStoreException, CloudException, IOException {
         Optional<String> source = ((Movement.Tier) intents.getFirst().movement()).from();
         if (source.filter(admission::isSourcePaused).isPresent()) {
-            return new Progress.Waiting("its source target is paused");
+            return new MoveResult.Waiting("its source target is paused");
         }
         List<Generation> versions = intents.stream().map(Intent::generation).distinct().toList();
         Batch batch = admission.openBatch(container, Admission.Direction.TO, target.name());
@@ -132,7 +132,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
                 // Release the memory, so that the next batch is encoded during this upload.
                 spare.ifPresent(_ -> batch.memory.close());
                 if (writer.versions().size() > 1) {
-                    Attempt attempt = uploader.attempts().shared(intents.getFirst().id(), container.account(), target,
+                    Attempt attempt = uploader.attempts().forSharedPack(intents.getFirst().id(), container.account(), target,
                             Optional.empty());
                     done = committer.commitPack(intents, uploader.uploadPack(container.ref(), target, attempt, writer));
                     admission.recordUpload(target);
@@ -147,7 +147,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
         return versions.stream().mapToLong(version -> CipherFormat.GCM.storedLength(version.length())).sum();
     }
 
-    private Progress uploadObject(ContainerEntry container, Target target, Intent intent)
+    private MoveResult uploadObject(ContainerEntry container, Target target, Intent intent)
             throws ObjectStoreException, CloudException, IOException {
         VersionStore versions = reader.versions();
         List<PackIdentity> identities = versions.identify(container, intent.generation());
@@ -156,15 +156,15 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
         }
         if (intent.state() instanceof Planned && ((Movement.Tier) intent.movement()).from().isPresent()) {
             Optional<RemoteCopy> copy = versions.findRemoteCopy(container.ref(), intent.generation());
-            if (copy.isPresent() && reader.restores().isNeeded(copy.get()) && !reader.restores().prepare(copy.get())) {
+            if (copy.isPresent() && reader.restores().isNeeded(copy.get()) && !reader.restores().ensureRestored(copy.get())) {
                 return AWAITING_RESTORE;
             }
         }
         admission.verifyOwnership(target);
         try (var source = new UploadSource(versions, uploader, scratch, target, container, intent,
                 PackLayout.of(identities))) {
-            Progress progress = new ResumableUpload(uploader, committer, source, target, intent).run();
-            if (progress instanceof Progress.Arrived(Intent stored) && stored.state() instanceof Committed) {
+            MoveResult progress = new ResumableUpload(uploader, committer, source, target, intent).run();
+            if (progress instanceof MoveResult.Finished(Intent stored) && stored.state() instanceof Committed) {
                 admission.recordUpload(target);
                 alarms.clear(stored);
             } else {
@@ -174,7 +174,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
         }
     }
 
-    private Progress recallBatch(ContainerEntry container, String source, List<Intent> intents, Runnable heartbeat)
+    private MoveResult recallBatch(ContainerEntry container, String source, List<Intent> intents, Runnable heartbeat)
             throws ObjectStoreException, IOException {
         Batch batch = admission.openBatch(container, Admission.Direction.FROM, source);
         Set<IntentId> done;
@@ -184,18 +184,18 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
         return moveRemainder(batch, intents, done, heartbeat);
     }
 
-    private Progress moveRemainder(Batch batch, List<Intent> intents, Set<IntentId> done, Runnable heartbeat) {
-        Progress last = moveSingly(intents.stream()
+    private MoveResult moveRemainder(Batch batch, List<Intent> intents, Set<IntentId> done, Runnable heartbeat) {
+        MoveResult last = moveSingly(intents.stream()
                 .filter(intent -> !done.contains(intent.id()) && !batch.isDeferred(intent.generation())).toList(),
                 heartbeat);
-        return done.isEmpty() ? last : new Progress.Arrived(intents.getFirst());
+        return done.isEmpty() ? last : new MoveResult.Finished(intents.getFirst());
     }
 
-    private Progress moveSingly(List<Intent> intents, Runnable heartbeat) {
-        Progress last = new Progress.Waiting("its data cannot be read now");
+    private MoveResult moveSingly(List<Intent> intents, Runnable heartbeat) {
+        MoveResult last = new MoveResult.Waiting("its data cannot be read now");
         for (Intent intent : intents) {
             last = move(List.of(intent), heartbeat);
-            if (!(last instanceof Progress.Waiting)) {
+            if (!(last instanceof MoveResult.Waiting)) {
                 heartbeat.run();
             } else if (intent.movement() instanceof Movement.Tier
                     && admission.decide(intent, 0) instanceof Admission.Decision.Defer) {
@@ -205,14 +205,14 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
         return last;
     }
 
-    private Progress abandonAll(List<Intent> intents, String reason) throws ObjectStoreException {
+    private MoveResult abandonAll(List<Intent> intents, String reason) throws ObjectStoreException {
         for (Intent intent : intents) {
-            Progress _ = committer.abandon(intent, reason);
+            MoveResult _ = committer.abandon(intent, reason);
         }
-        return new Progress.Dropped(reason);
+        return new MoveResult.Dropped(reason);
     }
 
-    private Progress handleUnreadable(Intent intent, IOException e) throws ObjectStoreException {
+    private MoveResult handleUnreadable(Intent intent, IOException e) throws ObjectStoreException {
         Throwable cause = e.getCause();
         if (cause instanceof ObjectStoreException.NoSuchVersion || cause instanceof ObjectStoreException.NoSuchKey
                 || cause instanceof ObjectStoreException.NoSuchContainer) {
@@ -220,9 +220,9 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
         }
         if (intent.movement() instanceof Movement.Recall(String source)) {
             if (!(cause instanceof ObjectStoreException.Damaged)) {
-                return new Progress.Waiting(e);
+                return new MoveResult.Waiting(e);
             }
-            Progress abandoned = committer.abandon(intent, String.valueOf(e.getMessage()));
+            MoveResult abandoned = committer.abandon(intent, String.valueOf(e.getMessage()));
             // A missing pack has an alarm of its own, which ends when the pack is back.
             if (!(cause.getCause() instanceof CloudException.NotFound
                     || cause.getCause() instanceof CloudException.PreconditionFailed)) {
@@ -233,7 +233,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
             return abandoned;
         }
         if (cause instanceof ObjectStoreException.Unavailable || cause instanceof ObjectStoreException.Archived) {
-            return new Progress.Waiting(e);
+            return new MoveResult.Waiting(e);
         }
         alarms.raise(intent, "cannot be moved, because its data is damaged: " + e.getMessage());
         return committer.abandon(intent, "its data is damaged: " + e.getMessage());
@@ -242,7 +242,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
     /** Rewrites the live versions of a pack, and returns whether all have left it. */
     public boolean compact(Target target, ContainerRef ref, RemoteObject pack)
             throws ObjectStoreException, CloudException, IOException {
-        if (!target.canRead(pack)) {
+        if (!target.canDecrypt(pack)) {
             throw new IOException("its encryption key was destroyed, so its deleted data is unreadable; it is removed"
                     + " with its last object");
         }
@@ -297,7 +297,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
         PackName name = PackName.of(target.cloudKey(formers.getFirst().key())).orElseThrow();
         ContainerRef container = batch.container.ref();
         long moved = 0;
-        for (List<Generation> versions : Rewritten.partition(live)) {
+        for (List<Generation> versions : CompactedPack.partition(live)) {
             try (var writer = new PackWriter(target, batch.memory.allocate(bufferSize(versions)))) {
                 reader.read(batch, versions, writer);
                 for (IOException failure : batch.failures.values()) {
@@ -306,7 +306,7 @@ public record MovePipeline(Admission admission, SourceReader reader, Uploader up
                     }
                 }
                 if (!writer.versions().isEmpty()) {
-                    Attempt attempt = uploader.attempts().shared(new IntentId(name.intent()),
+                    Attempt attempt = uploader.attempts().forSharedPack(new IntentId(name.intent()),
                             batch.container.account(), target, name.keyId());
                     moved += committer.commitRewrite(container, target, formers,
                             uploader.uploadPack(container, target, attempt, writer));

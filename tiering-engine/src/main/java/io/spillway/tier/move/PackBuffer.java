@@ -48,7 +48,7 @@ interface PackBuffer extends AutoCloseable {
         try {
             return lease.isPresent()
                     ? Optional.of(new OffHeap(capacity, lease))
-                    : Spool.empty(scratch, capacity).map(PackBuffer.class::cast);
+                    : Spool.tryCreate(scratch, capacity).map(PackBuffer.class::cast);
         } catch (IOException _) {
             // Moves must go on when the disk is full.
             return Optional.empty();

@@ -35,7 +35,7 @@ record PackContents(VersionStore versions, ContainerRef container, Target target
     List<Generation> downloadLive(Batch batch) throws ObjectStoreException, CloudException, IOException {
         batch.memory.acquire();
         try {
-            ClearPack clear = target.reader().pack(target.exact(pack).ref(), pack.length());
+            ClearPack clear = target.reader().openPack(target.exactRef(pack).ref(), pack.length());
             byte[] bytes = new byte[Math.toIntExact(clear.length())];
             try (CloudContent content = clear.ranges().open(new ReadRange.Part(0, bytes.length))) {
                 boolean _ = content.fill(ByteBuffer.wrap(bytes));
@@ -55,7 +55,7 @@ record PackContents(VersionStore versions, ContainerRef container, Target target
     List<Generation> listLive() throws ObjectStoreException, CloudException, IOException {
         try {
             return List.copyOf(
-                    selectLive(RemoteContent.layout(target, target.exact(pack), pack.length()).entries()).keySet());
+                    selectLive(RemoteContent.readLayout(target, target.exactRef(pack), pack.length()).entries()).keySet());
         } catch (CloudException.Corrupt | MalformedPackException _) {
             return searchBucket();
         }
@@ -65,7 +65,7 @@ record PackContents(VersionStore versions, ContainerRef container, Target target
         Map<Generation, PackLayout.Entry> live = new LinkedHashMap<>();
         for (PackLayout.Entry entry : entries) {
             if (entry.identity().metachunk() == 0) {
-                Optional<Candidate> version = versions.candidates().exact(container, entry.identity().key(),
+                Optional<Candidate> version = versions.candidates().findVersion(container, entry.identity().key(),
                         entry.identity().version());
                 if (version.isPresent() && pointsIntoPack(version.get())) {
                     live.put(version.get().generation(), entry);
@@ -77,7 +77,7 @@ record PackContents(VersionStore versions, ContainerRef container, Target target
 
     private List<Generation> searchBucket() throws ObjectStoreException {
         List<Generation> live = new ArrayList<>();
-        KeptVersions.each(versions.candidates(), container, page -> {
+        KeptVersions.forEachPage(versions.candidates(), container, page -> {
             for (Candidate version : page) {
                 if (version.target().equals(Optional.of(pack.target())) && pointsIntoPack(version)) {
                     live.add(version.generation());

@@ -75,7 +75,7 @@ final class PackWriter implements SourceReader.Sink, AutoCloseable {
     }
 
     private void addEntry(PackIdentity identity, Encoded encoded) {
-        identities.add(identity.taking(encoded.stored));
+        identities.add(identity.withStoredLength(encoded.stored));
         length += encoded.stored;
     }
 
@@ -92,7 +92,7 @@ final class PackWriter implements SourceReader.Sink, AutoCloseable {
     /** Writes an object behind the last entry. Its first block decides on compression. */
     private Encoded encode(InputStream in, long size, boolean forceCompression) throws IOException {
         ByteBuffer crcs = ByteBuffer.allocate((int) Math.ceilDiv(size, block.length) * Integer.BYTES);
-        ByteBuffer table = ByteBuffer.allocate(BlockTable.bytes(size));
+        ByteBuffer table = ByteBuffer.allocate(BlockTable.tableBytes(size));
         boolean compressed = forceCompression;
         long end = table.capacity();
         for (long offset = 0; offset < size; offset += block.length) {
@@ -113,7 +113,7 @@ final class PackWriter implements SourceReader.Sink, AutoCloseable {
         if (compressed) {
             buffer.write(table.flip(), length);
         }
-        return new Encoded(compressed ? end : size, crcs.array(), !compressed && BlockCompressor.pays(size, end));
+        return new Encoded(compressed ? end : size, crcs.array(), !compressed && BlockCompressor.savesEnough(size, end));
     }
 
     private boolean mayShrink(int size) {

@@ -20,8 +20,8 @@ import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.TransitionState.Attempt;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.cluster.api.transition.Transitions.MovedCopy;
-import io.spillway.tier.proof.Proofs;
+import io.spillway.cluster.api.transition.Transitions.MovedMirror;
+import io.spillway.tier.proof.RemoteVerifier;
 import io.spillway.tier.target.Target;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,10 +58,10 @@ public record PairRoute(Target from, Target source, Target destination, Target t
                     return planMoves(pipeline, container, live, cause);
                 }
                 boolean moved = copyAndCommit(pipeline.uploader(), container.ref(), pack, live);
-                reader.breaker().worked(destination);
+                reader.breaker().recordUpload(destination);
                 return moved;
             } catch (CloudException e) {
-                reader.breaker().failed(destination, e);
+                reader.breaker().recordFailure(destination, e);
                 if (e instanceof CloudException.Corrupt) {
                     // The copy that was to stay may be the corrupt one. Ordinary moves write both copies again.
                     return planMoves(pipeline, container, live, cause);
@@ -69,7 +69,7 @@ public record PairRoute(Target from, Target source, Target destination, Target t
             }
         } catch (CloudException | IOException e) {
             if (e instanceof CloudException.Archived || e.getCause() instanceof CloudException.Archived) {
-                boolean _ = reader.restores().prepare(pack.object());
+                boolean _ = reader.restores().ensureRestored(pack.object());
             } else {
                 LOG.warn("could not move a mirror of {} in target {}; will retry: {}", pack.object().key(), from.name(), e.getMessage());
             }
@@ -87,33 +87,33 @@ public record PairRoute(Target from, Target source, Target destination, Target t
     private boolean prepareEncryption(ContainerEntry container, RemoteObject pack) throws CloudException, IOException {
         boolean encrypted = Target.isEncrypted(new CloudKey(pack.key()));
         if (encrypted) {
-            destination.keys().hold(container.account());
+            destination.keys().ensureWrappedKey(container.account());
         }
-        return encrypted || to.keys().of(container.account()).isEmpty();
+        return encrypted || to.keys().keyForAccount(container.account()).isEmpty();
     }
 
     private boolean copyAndCommit(Uploader uploader, ContainerRef container, Held pack, List<Generation> live)
             throws ObjectStoreException, CloudException, IOException {
         RemoteObject former = pack.object();
         CloudKey key = new CloudKey(former.key());
-        destination.ownership().prove();
-        Attempt attempt = uploader.attempts().copy(destination, key);
-        CloudSource bytes = from.stored(former);
+        destination.ownership().verify();
+        Attempt attempt = uploader.attempts().forMirror(destination, key);
+        CloudSource bytes = from.storedSource(former);
         long note = uploader.upload(container, destination, attempt, bytes).note();
         StoredObject both = to.store().stat(CloudRef.newest(key));
-        RemoteObject remote = to.remote(both, former.length(), former.crc32c());
-        Evidence evidence = Proofs.compare(both, remote, () -> bytes, uploader.now());
-        return uploader.journal().moveCopy(new MovedCopy(container, pack.id(), note, attempt, former, remote,
-                findObsoleteCopy(former), to.storageClass(), evidence, live));
+        RemoteObject remote = to.toRemoteObject(both, former.length(), former.crc32c());
+        Evidence evidence = RemoteVerifier.compare(both, remote, () -> bytes, uploader.now());
+        return uploader.journal().moveCopy(new MovedMirror(container, pack.id(), note, attempt, former, remote,
+                findObsoleteMirror(former), to.storageClass(), evidence, live));
     }
 
     /** Finds the copy in the source, which has a newer version than the pointer if a repair has rewritten it. */
-    private RemoteObject findObsoleteCopy(RemoteObject paired) {
-        RemoteObject own = source.own(paired).orElseThrow();
+    private RemoteObject findObsoleteMirror(RemoteObject paired) {
+        RemoteObject own = source.resolve(paired).orElseThrow();
         try {
             StoredObject newest = source.store().recorded(CloudRef.newest(source.cloudKey(own.key())));
-            return newest.length() == own.length() && newest.evidence().equals(source.evidence(paired))
-                    ? source.remote(newest, own.length(), own.crc32c())
+            return newest.length() == own.length() && newest.evidence().equals(source.mirrorChecksum(paired))
+                    ? source.toRemoteObject(newest, own.length(), own.crc32c())
                     : own;
         } catch (CloudException _) {
             // The source may be evacuated because it no longer answers.

@@ -106,25 +106,25 @@ public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLev
     }
 
     /** Recalls a batch of one, which may be huge, from whichever state its intent has reached. */
-    Progress recallObject(ContainerEntry container, Intent intent) throws ObjectStoreException, IOException {
+    MoveResult recallObject(ContainerEntry container, Intent intent) throws ObjectStoreException, IOException {
         VersionStore versions = reader.versions();
         Optional<RemoteCopy> archived = intent.state() instanceof Planned
                 ? versions.findArchivedCopy(container, intent.generation(), reader.restores())
                 : Optional.empty();
-        if (archived.isPresent() && !reader.restores().prepare(archived.get())) {
+        if (archived.isPresent() && !reader.restores().ensureRestored(archived.get())) {
             return MovePipeline.AWAITING_RESTORE;
         }
-        Progress progress = switch (intent.state()) {
+        MoveResult progress = switch (intent.state()) {
             case Planned _ ->
                 writeInSteps(container, intent, versions.content(container, intent.generation()));
             case Fetching interrupted -> {
                 // Abandoning the intent makes the chunks of its write garbage.
                 Advance _ = journal.advance(Step.ABANDON, intent, interrupted.abandon(INTERRUPTED));
                 journal.plan(intent.container(), intent.generation(), intent.cause(), intent.movement());
-                yield new Progress.Arrived(intent);
+                yield new MoveResult.Finished(intent);
             }
-            case Fetched fetched -> Progress.of(journal.advance(Step.RECALL, intent, fetched.recall()));
-            default -> new Progress.Arrived(intent);
+            case Fetched fetched -> MoveResult.of(journal.advance(Step.RECALL, intent, fetched.recall()));
+            default -> new MoveResult.Finished(intent);
         };
         if (isRecalled(progress)) {
             finish(intent, archived);
@@ -132,23 +132,23 @@ public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLev
         return progress;
     }
 
-    private static boolean isRecalled(Progress progress) {
-        return progress instanceof Progress.Arrived(Intent intent)
+    private static boolean isRecalled(MoveResult progress) {
+        return progress instanceof MoveResult.Finished(Intent intent)
                 && intent.state() instanceof TransitionState.Recalled;
     }
 
     /** Ends the alarm and the archive restore of a remote copy that nobody needs any more. */
     private void finish(Intent intent, Optional<RemoteCopy> copy) {
         alarms.clear(intent);
-        copy.filter(remote -> reader.restores().find(remote).isPresent()).ifPresent(reader.restores()::recalled);
+        copy.filter(remote -> reader.restores().find(remote).isPresent()).ifPresent(reader.restores()::onRecalled);
     }
 
     /** Stores each step in the intent, so that the orphan sweep spares a write that takes hours. */
-    private Progress writeInSteps(ContainerEntry container, Intent intent, PackContent content)
+    private MoveResult writeInSteps(ContainerEntry container, Intent intent, PackContent content)
             throws ObjectStoreException, IOException {
         try {
             failpoints.before(Step.RECALL_WRITE);
-            String write = reader.versions().chunks().begin(container.ref(), intent.generation());
+            String write = reader.versions().chunks().beginWrite(container.ref(), intent.generation());
             failpoints.after(Step.RECALL_WRITE);
             Fetching fetching = ((Planned) intent.state()).fetch(owner.get(), write);
             Advance outcome = journal.advance(Step.FETCH, intent, fetching);
@@ -159,7 +159,7 @@ public record RecallWriter(SourceReader reader, IntentJournal journal, FormatLev
                     outcome = journal.advance(Step.RECALL, complete, fetched.recall());
                 }
             }
-            return Progress.of(outcome);
+            return MoveResult.of(outcome);
         } catch (ObjectStoreException e) {
             throw new PackContentException(String.valueOf(e.getMessage()), e);
         }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a version's bytes from its remote object. The caller verifies them against the directory. */
 record RemoteContent(Target target, ExactRef ref, List<PackEntry> entries) implements PackContent {
     /** Reads a pack's layout from the target. */
-    static PackLayout layout(Target target, ExactRef ref, long length) throws CloudException, IOException {
+    static PackLayout readLayout(Target target, ExactRef ref, long length) throws CloudException, IOException {
         PackReader reader = PackReader.open(new RemotePack(target, ref, length));
         return PackLayout.of(reader.entries().stream().map(PackLayout.Entry::identity).toList());
     }
@@ -62,7 +62,7 @@ record RemoteContent(Target target, ExactRef ref, List<PackEntry> entries) imple
                 return length == 0 ? 0 : -1;
             }
             try {
-                int read = opened().read(ByteBuffer.wrap(into, offset, length));
+                int read = ensureOpen().read(ByteBuffer.wrap(into, offset, length));
                 if (read < 0) {
                     throw new IOException("the object " + ref.key() + " ends early");
                 }
@@ -73,7 +73,7 @@ record RemoteContent(Target target, ExactRef ref, List<PackEntry> entries) imple
             }
         }
 
-        private CloudContent opened() throws CloudException {
+        private CloudContent ensureOpen() throws CloudException {
             CloudContent open = content;
             if (open == null) {
                 PackEntry at = entries.get(entry);

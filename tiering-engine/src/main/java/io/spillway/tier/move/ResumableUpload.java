@@ -29,7 +29,7 @@ import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackLayout;
-import io.spillway.tier.proof.Proofs;
+import io.spillway.tier.proof.RemoteVerifier;
 import io.spillway.tier.target.Target;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +53,7 @@ final class ResumableUpload {
     private final Target target;
     private Intent intent;
     /** Set once the intent is committed, abandoned or taken over by another node. */
-    private @Nullable Progress result;
+    private @Nullable MoveResult result;
 
     ResumableUpload(Uploader uploader, Committer committer, UploadSource source, Target target, Intent intent) {
         this.uploader = uploader;
@@ -63,7 +63,7 @@ final class ResumableUpload {
         this.intent = intent;
     }
 
-    Progress run() throws ObjectStoreException, CloudException, IOException {
+    MoveResult run() throws ObjectStoreException, CloudException, IOException {
         if (intent.state() instanceof Uploading uploading) {
             resolveUnknownOutcome(uploading.uploadId().isPresent());
         }
@@ -73,10 +73,10 @@ final class ResumableUpload {
                 case Uploading _ -> upload();
                 case Uploaded uploaded -> verify(uploaded);
                 // A newer version has overtaken this one, and must stay visible under the native name.
-                case Verified _ when NativeName.is(key()) && source.wouldHideCurrentVersion() ->
+                case Verified _ when NativeName.isNative(key()) && source.wouldHideCurrentVersion() ->
                     startNextAttempt(Target.Layout.PACKS);
                 case Verified verified -> result = committer.commitObject(intent, verified);
-                default -> result = Progress.of(new Advance.Advanced(intent));
+                default -> result = MoveResult.of(new Advance.Advanced(intent));
             }
         }
         return result;
@@ -120,11 +120,11 @@ final class ResumableUpload {
     /** Continues with a pack if the target refuses only this object's name or metadata, which its owner has chosen. */
     private void fallBackToPack(CloudException.Refused refusal)
             throws ObjectStoreException, CloudException, IOException {
-        if (!NativeName.is(key())) {
+        if (!NativeName.isNative(key())) {
             throw refusal;
         }
         try {
-            target.proveWritable();
+            target.verifyWritable();
         } catch (CloudException e) {
             refusal.addSuppressed(e);
             throw refusal;
@@ -143,8 +143,8 @@ final class ResumableUpload {
                 retry("the bucket kept no version of it");
                 return;
             }
-            Proofs.compare(found, target.remote(found, bytes.length(), bytes.crc32c()), () -> bytes, uploader.now());
-            Proofs.requireLastByte(target, found.ref(), found.length());
+            RemoteVerifier.compare(found, target.toRemoteObject(found, bytes.length(), bytes.crc32c()), () -> bytes, uploader.now());
+            RemoteVerifier.requireLastByte(target, found.ref(), found.length());
             uploader.failpoints().after(Step.PROOF);
             removeLeftovers(found);
             recordUploaded(found, encoded);
@@ -163,14 +163,14 @@ final class ResumableUpload {
         for (UploadListing.Open open : target.openUploads(key.value())) {
             // Other attempts and other programs upload to native names too.
             if (open.upload().key().equals(key)
-                    && (!NativeName.is(key) || uploading().uploadId().equals(Optional.of(open.upload().id())))) {
+                    && (!NativeName.isNative(key) || uploading().uploadId().equals(Optional.of(open.upload().id())))) {
                 uploader.failpoints().before(Step.REMOVE);
                 target.store().cancel(open.upload());
                 uploader.failpoints().after(Step.REMOVE);
             }
         }
-        if (NativeName.is(key)) {
-            List<ExactRef> duplicates = target.marked(key, attempt().mark(intent.id())).stream()
+        if (NativeName.isNative(key)) {
+            List<ExactRef> duplicates = target.markedVersions(key, attempt().mark(intent.id())).stream()
                     .map(StoredObject::ref).filter(ref -> !ref.equals(kept.ref())).toList();
             // A duplicate that cannot be deleted now is deleted with the object.
             List<Removal> _ = duplicates.isEmpty() ? List.of() : target.store().delete(duplicates);
@@ -178,7 +178,7 @@ final class ResumableUpload {
     }
 
     private static boolean survivesNextWrite(StoredObject stored) {
-        return !NativeName.is(stored.key()) || !stored.version().orElse(UNVERSIONED).equals(UNVERSIONED);
+        return !NativeName.isNative(stored.key()) || !stored.version().orElse(UNVERSIONED).equals(UNVERSIONED);
     }
 
     private void recordUploaded(StoredObject stored, UploadSource.Encoded encoded)
@@ -187,15 +187,15 @@ final class ResumableUpload {
             throw new CloudException.Refused("storing \"" + stored.key() + "\" under its own name",
                     "the bucket keeps no versions any more; turn its versioning on");
         }
-        RemoteObject remote = target.remote(stored, encoded.stored().length(), encoded.stored().crc32c());
+        RemoteObject remote = target.toRemoteObject(stored, encoded.stored().length(), encoded.stored().crc32c());
         advance(Step.UPLOADED, uploading().uploaded(remote, Uploader.locateEntries(stored.key(), encoded.layout())));
-        target.compression().note(encoded.layout());
+        target.compression().recordUpload(encoded.layout());
     }
 
     private void verify(Uploaded uploaded) throws ObjectStoreException, CloudException, IOException {
         try {
             uploader.failpoints().before(Step.PROOF);
-            Evidence evidence = Proofs.prove(target, uploaded.remote(),
+            Evidence evidence = RemoteVerifier.verify(target, uploaded.remote(),
                     () -> source.encodeWithChecksum(uploaded.attempt()).stored(), uploader.now());
             uploader.failpoints().after(Step.PROOF);
             advance(Step.VERIFIED, uploaded.verified(evidence));
@@ -210,7 +210,7 @@ final class ResumableUpload {
         } else {
             LOG.warn("an upload to target {} is repeated: {}", target.name(), reason);
             // An object that has fallen back to a pack does not try its native name again.
-            startNextAttempt(NativeName.is(key()) ? target.layout() : Target.Layout.PACKS);
+            startNextAttempt(NativeName.isNative(key()) ? target.layout() : Target.Layout.PACKS);
         }
     }
 
@@ -228,7 +228,7 @@ final class ResumableUpload {
         if (outcome instanceof Advance.Advanced(Intent advanced)) {
             intent = advanced;
         } else {
-            result = Progress.of(outcome);
+            result = MoveResult.of(outcome);
         }
     }
 

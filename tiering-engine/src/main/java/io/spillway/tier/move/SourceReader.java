@@ -25,7 +25,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Batches;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.tier.archive.ArchiveRestores;
-import io.spillway.tier.pace.ClientsFirst;
+import io.spillway.tier.pace.MoveThrottle;
 import io.spillway.tier.pack.Pack;
 import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackContentException;
@@ -40,7 +40,7 @@ import io.spillway.tier.target.Targets;
  * deliver intact is read again as a client would, which tries other copies and names the fault.
  */
 public record SourceReader(VersionStore versions, Targets targets, TargetCircuitBreaker breaker,
-        ArchiveRestores restores, ClientsFirst clients) {
+        ArchiveRestores restores, MoveThrottle clients) {
     /** Disks deliver more with several reads in their queue than with one. */
     private static final int READ_AHEAD_GROUPS = 8;
     private static final int GROUP_OBJECTS = 256;
@@ -80,7 +80,7 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
         Map<String, Boolean> restoring = new HashMap<>();
         var entries = all.entrySet().stream().filter(entry -> entry.getValue().fingerprint().equals(fingerprint))
                 .filter(entry -> !restoring.computeIfAbsent(entry.getValue().key(),
-                        _ -> restores.find(entry.getValue()).orElse(null) instanceof Restoration.UnderWay))
+                        _ -> restores.find(entry.getValue()).orElse(null) instanceof Restoration.InProgress))
                 .toList();
         List<RemoteCopy> copies = entries.stream().map(Map.Entry::getValue).toList();
         long[] offsets = LongStream.concat(LongStream.of(0), copies.stream().mapToLong(RemoteCopy::length)).toArray();
@@ -98,15 +98,15 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
                         versions.identify(batch.container, version, length), at -> buffer.open(offsets[index] + at)));
             })) {
                 if (restoring.replace(archived.key(), false, true)) {
-                    boolean _ = restores.prepare(archived);
+                    boolean _ = restores.ensureRestored(archived);
                 }
             }
             if (admitted) {
-                breaker.answered(source);
+                breaker.recordResponse(source);
             }
         } catch (CloudException e) {
             if (admitted) {
-                breaker.failed(source, e);
+                breaker.recordFailure(source, e);
             }
             throw new IOException("target " + source.name() + " cannot be read: " + e.getMessage(), e);
         }
@@ -118,7 +118,7 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
     void read(Batch batch, List<Generation> wanted, Sink sink) throws ObjectStoreException, IOException {
         batch.memory.acquire();
         List<Generation> ready = wanted.stream().filter(version -> !batch.isDeferred(version)).toList();
-        int depth = clients.areThere() ? 1 : READ_AHEAD_GROUPS;
+        int depth = clients.isThrottling() ? 1 : READ_AHEAD_GROUPS;
         Queue<CompletableFuture<List<Batch.Item>>> ahead = new ArrayDeque<>();
         var groups = Batches.byWeight(ready, version -> Math.max(version.length(), GROUP_BYTES / GROUP_OBJECTS),
                 GROUP_BYTES).iterator();
@@ -134,7 +134,7 @@ public record SourceReader(VersionStore versions, Targets targets, TargetCircuit
                 for (Batch.Item item : ahead.remove().join()) {
                     deliver(batch, item, sink);
                 }
-                clients.restAfter(begun);
+                clients.pauseAfterStep(begun);
             }
         }
     }

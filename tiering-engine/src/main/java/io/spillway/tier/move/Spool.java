@@ -21,24 +21,24 @@ import io.spillway.tier.pack.PackContent;
  */
 final class Spool implements PackContent, PackBuffer {
     /** The JDK copies an array through a direct buffer of its size, which it keeps for the thread. */
-    private static final int STEP = 256 << 10;
+    private static final int MAX_IO_BYTES = 256 << 10;
 
     /** The space reserved by all open spools, since several moves may start before any has filled its file. */
-    private static final AtomicLong PROMISED = new AtomicLong();
+    private static final AtomicLong TOTAL_RESERVED_BYTES = new AtomicLong();
 
     private final FileChannel file;
-    private final AtomicLong promised;
+    private final AtomicLong reservedBytes;
 
-    private Spool(FileChannel file, long promised) {
+    private Spool(FileChannel file, long reservedBytes) {
         this.file = file;
-        this.promised = new AtomicLong(promised);
+        this.reservedBytes = new AtomicLong(reservedBytes);
     }
 
     /** Creates an empty spool, unless all spools together would exceed half of the free disk space. */
-    static Optional<Spool> empty(Path folder, long length) throws IOException {
+    static Optional<Spool> tryCreate(Path folder, long length) throws IOException {
         Files.createDirectories(folder);
-        if (Files.getFileStore(folder).getUsableSpace() / 2 < PROMISED.addAndGet(length)) {
-            PROMISED.addAndGet(-length);
+        if (Files.getFileStore(folder).getUsableSpace() / 2 < TOTAL_RESERVED_BYTES.addAndGet(length)) {
+            TOTAL_RESERVED_BYTES.addAndGet(-length);
             return Optional.empty();
         }
         try {
@@ -46,14 +46,14 @@ final class Spool implements PackContent, PackBuffer {
             return Optional.of(new Spool(FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE,
                     StandardOpenOption.DELETE_ON_CLOSE), length));
         } catch (IOException e) {
-            PROMISED.addAndGet(-length);
+            TOTAL_RESERVED_BYTES.addAndGet(-length);
             throw e;
         }
     }
 
     /** Creates a spool with the given content, if there is space. */
     static Optional<Spool> of(Path folder, PackContent content, long length) throws IOException {
-        Optional<Spool> spool = empty(folder, length);
+        Optional<Spool> spool = tryCreate(folder, length);
         if (spool.isPresent()) {
             try (InputStream in = content.open(0)) {
                 in.transferTo(Channels.newOutputStream(spool.get().file));
@@ -69,7 +69,7 @@ final class Spool implements PackContent, PackBuffer {
     public int write(ByteBuffer bytes, long position) throws IOException {
         int length = bytes.remaining();
         while (bytes.hasRemaining()) {
-            ByteBuffer some = bytes.slice(bytes.position(), Math.min(STEP, bytes.remaining()));
+            ByteBuffer some = bytes.slice(bytes.position(), Math.min(MAX_IO_BYTES, bytes.remaining()));
             bytes.position(bytes.position() + file.write(some, position + length - bytes.remaining()));
         }
         return length;
@@ -88,7 +88,7 @@ final class Spool implements PackContent, PackBuffer {
             @Override
             public int read(byte[] into, int from, int length) throws IOException {
                 Objects.checkFromIndexSize(from, length, into.length);
-                int read = length == 0 ? 0 : file.read(ByteBuffer.wrap(into, from, Math.min(STEP, length)), position);
+                int read = length == 0 ? 0 : file.read(ByteBuffer.wrap(into, from, Math.min(MAX_IO_BYTES, length)), position);
                 position += Math.max(0, read);
                 return read;
             }
@@ -98,7 +98,7 @@ final class Spool implements PackContent, PackBuffer {
     @Override
     public void close() throws IOException {
         // An interrupt may have closed the file already.
-        PROMISED.addAndGet(-promised.getAndSet(0));
+        TOTAL_RESERVED_BYTES.addAndGet(-reservedBytes.getAndSet(0));
         file.close();
     }
 }

@@ -50,7 +50,7 @@ final class StreamSource implements ObjectSource {
 
     /** Returns no checksums, because the store verifies a recalled metachunk against the directory. */
     @Override
-    public Map<ChecksumAlgorithm, byte[]> expected() {
+    public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
         return Map.of();
     }
 }

@@ -66,7 +66,7 @@ final class UploadSource implements AutoCloseable {
     Attempt nameAttempt(Target.Layout wanted, int number) throws ObjectStoreException, CloudException, IOException {
         boolean isNative = wanted == Target.Layout.NATIVE && !wouldHideCurrentVersion()
                 && !Envelope.isIn(readAttributes());
-        return uploader.attempts().next(intent, container, target, isNative ? wanted : Target.Layout.PACKS, number);
+        return uploader.attempts().forSingleObject(intent, container, target, isNative ? wanted : Target.Layout.PACKS, number);
     }
 
     /** Whether this is a noncurrent version, and the current one has or may get the same name in the target. */
@@ -81,7 +81,7 @@ final class UploadSource implements AutoCloseable {
         try {
             return versions.candidates().stat(container, intent.generation())
                     .orElseThrow(() -> new ObjectStoreException.NoSuchVersion(ObjectRef
-                            .current(container.name(), intent.generation().key()).at(intent.generation().version())))
+                            .current(container.name(), intent.generation().key()).atVersion(intent.generation().version())))
                     .attributes();
         } catch (ObjectStoreException e) {
             throw new PackContentException(String.valueOf(e.getMessage()), e);
@@ -95,7 +95,7 @@ final class UploadSource implements AutoCloseable {
         }
         CloudKey key = target.cloudKey(attempt.remoteKey());
         // The target's layout or encryption may have changed between two attempts.
-        if (previous != null && previous.clear() instanceof NativeObject == NativeName.is(key)
+        if (previous != null && previous.clear() instanceof NativeObject == NativeName.isNative(key)
                 && Target.isEncrypted(target.cloudKey(previous.attempt().remoteKey())) == Target.isEncrypted(key)) {
             return seal(attempt, previous.clear());
         }
@@ -124,7 +124,7 @@ final class UploadSource implements AutoCloseable {
                     target.asStored(target.cloudKey(attempt.remoteKey()), pack));
         } else {
             ObjectAttributes attributes = readAttributes();
-            latest = new Encoded(attempt, clear, uncompressed, ((NativeObject) clear).with(new CloudLabel(
+            latest = new Encoded(attempt, clear, uncompressed, ((NativeObject) clear).withLabel(new CloudLabel(
                     Optional.of(attempt.mark(intent.id())), attributes.visible().headers(), attributes.metadata())));
         }
         return latest;
@@ -138,7 +138,7 @@ final class UploadSource implements AutoCloseable {
         PackContent content = uploader.throttle(downloaded.isPresent()
                 ? replaceSpool(downloaded.get())
                 : versions.contentWithoutReadAhead(container, version));
-        if (NativeName.is(key)) {
+        if (NativeName.isNative(key)) {
             return NativeObject.of(uncompressed, content);
         }
         Optional<CompressedVersion> compressed = target.compression().isOn()
@@ -146,8 +146,8 @@ final class UploadSource implements AutoCloseable {
                         ? CompressedVersion.of(scratch, uncompressed, content)
                         : Optional.empty();
         return compressed.isEmpty()
-                ? Target.clear(key, uncompressed, content)
-                : Target.clear(key, compressed.get().layout(),
+                ? Target.plaintextPack(key, uncompressed, content)
+                : Target.plaintextPack(key, compressed.get().layout(),
                         uploader.throttle(replaceSpool(compressed.get().bytes())));
     }
 
@@ -161,9 +161,9 @@ final class UploadSource implements AutoCloseable {
         }
         try {
             StoredObject found = findUploaded(attempt);
-            boolean isNative = NativeName.is(found.key());
-            PackLayout layout = isNative ? uncompressed : RemoteContent.layout(target, found.ref(), found.length());
-            if (layout.hasThoseOf(uncompressed)) {
+            boolean isNative = NativeName.isNative(found.key());
+            PackLayout layout = isNative ? uncompressed : RemoteContent.readLayout(target, found.ref(), found.length());
+            if (layout.hasSameMetachunks(uncompressed)) {
                 var content = new RemoteContent(target, found.ref(), Uploader.locateEntries(found.key(), layout));
                 // Both read all of it, and compare its block checksums with the directory's.
                 return isNative ? NativeObject.of(layout, content) : Pack.of(layout, content);
@@ -179,8 +179,8 @@ final class UploadSource implements AutoCloseable {
     /** Finds the attempt's object. Under a native name, the attempt's mark tells which version is its own. */
     StoredObject findUploaded(Attempt attempt) throws CloudException {
         CloudKey key = target.cloudKey(attempt.remoteKey());
-        return target.store().stat(NativeName.is(key)
-                ? target.marked(key, attempt.mark(intent.id())).stream().findFirst()
+        return target.store().stat(NativeName.isNative(key)
+                ? target.markedVersions(key, attempt.mark(intent.id())).stream().findFirst()
                         .orElseThrow(() -> new CloudException.NotFound("this attempt left no version of " + key))
                         .ref().ref()
                 : CloudRef.newest(key));

@@ -25,18 +25,18 @@ import io.spillway.tier.encryption.EncryptedSource;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
-import io.spillway.tier.pace.ClientsFirst;
+import io.spillway.tier.pace.MoveThrottle;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackLayout;
-import io.spillway.tier.proof.Proofs;
+import io.spillway.tier.proof.RemoteVerifier;
 import io.spillway.tier.target.Target;
 
 /**
  * The pipeline's write and verify stages for a pack of small objects. Such an upload is never resumed: a garbage note
  * covers its key until the commit, and after any failure its objects travel again under a new key.
  */
-public record Uploader(Attempts attempts, IntentJournal journal, ClientsFirst clients, MoveSettings settings,
+public record Uploader(Attempts attempts, IntentJournal journal, MoveThrottle clients, MoveSettings settings,
         Failpoints failpoints, InstantSource time) {
     /**
      * A verified object in a target, to which nothing points yet.
@@ -54,8 +54,8 @@ public record Uploader(Attempts attempts, IntentJournal journal, ClientsFirst cl
         CloudKey key = target.cloudKey(attempt.remoteKey());
         PackLayout layout = writer.layout();
         Upload upload = upload(container, target, attempt,
-                target.asStored(key, Target.clear(key, layout, throttle(writer.finish()))));
-        target.compression().note(layout);
+                target.asStored(key, Target.plaintextPack(key, layout, throttle(writer.finish()))));
+        target.compression().recordUpload(layout);
         return new UploadedPack(upload, writer.versions(), locateEntries(key, layout));
     }
 
@@ -63,7 +63,7 @@ public record Uploader(Attempts attempts, IntentJournal journal, ClientsFirst cl
     Upload upload(ContainerRef container, Target target, Attempt attempt, CloudSource bytes)
             throws ObjectStoreException, CloudException, IOException {
         CloudKey key = target.cloudKey(attempt.remoteKey());
-        long note = journal.expect(container, target, attempt, now().plus(settings.longestUpload()));
+        long note = journal.expectUpload(container, target, attempt, now().plus(settings.longestUpload()));
         StoredObject stored;
         try {
             stored = put(target, key, bytes, new InMemoryUploadJournal());
@@ -74,16 +74,16 @@ public record Uploader(Attempts attempts, IntentJournal journal, ClientsFirst cl
             } catch (CloudException.NotFound _) {
                 throw e;
             }
-            Proofs.requireLastByte(target, stored.ref(), stored.length());
+            RemoteVerifier.requireLastByte(target, stored.ref(), stored.length());
         }
-        RemoteObject remote = target.remote(stored, bytes.length(), bytes.crc32c());
-        return new Upload(note, remote, Proofs.compare(stored, remote, () -> bytes, now()));
+        RemoteObject remote = target.toRemoteObject(stored, bytes.length(), bytes.crc32c());
+        return new Upload(note, remote, RemoteVerifier.compare(stored, remote, () -> bytes, now()));
     }
 
     /** Writes an object. A pack never replaces another, where the target can enforce that. */
     StoredObject put(Target target, CloudKey key, CloudSource bytes, UploadJournal parts)
             throws CloudException, IOException {
-        boolean ifAbsent = !NativeName.is(key) && target.store().capabilities().supports(PutCondition.Kind.IF_ABSENT);
+        boolean ifAbsent = !NativeName.isNative(key) && target.store().capabilities().supports(PutCondition.Kind.IF_ABSENT);
         failpoints.before(Step.PUT);
         StoredObject stored = target.store().put(key, bytes, ifAbsent ? PutCondition.IF_ABSENT : PutCondition.ALWAYS,
                 parts);
@@ -93,7 +93,7 @@ public record Uploader(Attempts attempts, IntentJournal journal, ClientsFirst cl
 
     /** Slows the reads while clients use the store, but not for so long that the upload would time out. */
     PackContent throttle(PackContent content) {
-        return clients.gently(content, settings.longestUpload().dividedBy(4));
+        return clients.throttled(content, settings.longestUpload().dividedBy(4));
     }
 
     /** Returns whole milliseconds, so that a state equals itself after it has been stored. */
@@ -106,7 +106,7 @@ public record Uploader(Attempts attempts, IntentJournal journal, ClientsFirst cl
         if (Target.isEncrypted(key)) {
             return EncryptedSource.entries(layout);
         }
-        boolean isNative = NativeName.is(key);
+        boolean isNative = NativeName.isNative(key);
         return layout.entries().stream().map(entry -> new PackEntry(
                 isNative ? entry.contentOffset() : entry.dataOffset(), entry.identity().stored())).toList();
     }

@@ -73,7 +73,7 @@ public record VersionStore(ClusterId cluster, Candidates candidates, Metachunks 
         ObjectContent content;
         try {
             content = objects.get(new RequestContext(principal, version.version().value(), Instant.MAX),
-                    ObjectRef.current(container.name(), version.key()).at(version.version()));
+                    ObjectRef.current(container.name(), version.key()).atVersion(version.version()));
             content.select(new ByteRange(offset, Envelope.storedSize(content.stat()) - offset));
         } catch (ObjectStoreException e) {
             throw new PackContentException(String.valueOf(e.getMessage()), e);

@@ -21,67 +21,67 @@ public final class AdaptiveRate {
         READ, WRITE, BUCKET, DOWNLOAD, UPLOAD
     }
 
-    private static final double SLOWDOWN = 1.5;
+    private static final double MAX_SLOWDOWN = 1.5;
     /** Clients do not notice a smaller slowdown beside their network and processing time. */
-    private static final long UNNOTICED = Duration.ofMillis(1).toNanos();
+    private static final long MIN_SLOWDOWN_NANOS = Duration.ofMillis(1).toNanos();
     /** The share of requests that may be slow, with a margin below one in a hundred. */
-    private static final double BUDGET = 0.008;
+    private static final double SLOW_REQUEST_BUDGET = 0.008;
     /** Credit that can be saved: one stall of the disk meets several requests, and must not halve the rate. */
-    private static final double MOST_CREDIT = 8;
+    private static final double MAX_CREDIT = 8;
     /** Debt is forgiven beyond this many seconds of earnings, so that the rate recovers from trouble that was not the moves'. */
-    private static final int LONGEST_DEBT = 10;
-    private static final int LEAST_SAMPLES = 20;
+    private static final int MAX_DEBT_SECONDS = 10;
+    private static final int MIN_SAMPLES = 20;
 
     /** Below this rate, in bytes per second, a pack would wait too long. */
-    private static final double LEAST = 1 << 20;
+    private static final double MIN_RATE = 1 << 20;
     /** At this rate, in bytes per second, throttling stops. */
-    private static final double FULL = 1 << 30;
+    private static final double UNTHROTTLED_RATE = 1 << 30;
     private static final double CAUTIOUS_RISE = 1.25;
 
     private static final long WINDOW = Duration.ofSeconds(1).toNanos();
     /** What a move wrote keeps the disk busy for about this long. */
-    private static final long SETTLING = Duration.ofMillis(500).toNanos();
+    private static final long DISK_SETTLE_NANOS = Duration.ofMillis(500).toNanos();
     /** Pauses to measure cost moves a tenth of their time. */
     private static final long PAUSE = Duration.ofSeconds(3).toNanos();
     private static final long PAUSE_EVERY = Duration.ofSeconds(30).toNanos();
     /** After this long without a request, any active clients use other nodes, so their latency is unknown. */
-    private static final long BLIND = Duration.ofSeconds(5).toNanos();
+    private static final long IDLE_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final double initial;
     private final LongSupplier nanos;
-    private final Map<Kind, Tracked> kinds = new EnumMap<>(Kind.class);
+    private final Map<Kind, LatencyBudget> kinds = new EnumMap<>(Kind.class);
     private double rate;
     /** The rate doubles until clients are slowed for the first time. */
-    private double rise = 2;
+    private double growthFactor = 2;
     private long windowBegin;
     private long bytesInWindow;
     private long lastWork;
-    private long lastWanted;
+    private long lastMoveDemand;
     private long lastRequest;
     private long lastQuiet;
     private long pauseEnd;
 
     /** Each kind has a budget of its own, or many fast reads would hide slow writes. */
-    private static final class Tracked {
-        private final QuietLatency quiet = new QuietLatency();
+    private static final class LatencyBudget {
+        private final BaselineLatency baseline = new BaselineLatency();
         private long limit = Long.MAX_VALUE;
-        private double credit = MOST_CREDIT / 2;
+        private double credit = MAX_CREDIT / 2;
         private int requests;
         private int slow;
 
         /** Returns whether slow requests of the window have overdrawn the credit. */
-        boolean settle() {
+        boolean closeWindow() {
             // The longest of n quiet requests is exceeded by one in n, whatever the moves do.
-            double earned = requests * Math.max(BUDGET, 1 / Math.max(1, quiet.samples()));
-            credit = Math.clamp(credit + (requests == 0 ? 1.0 / LONGEST_DEBT : earned) - slow,
-                    -Math.max(1, LONGEST_DEBT * earned), MOST_CREDIT + earned);
+            double earned = requests * Math.max(SLOW_REQUEST_BUDGET, 1 / Math.max(1, baseline.samples()));
+            credit = Math.clamp(credit + (requests == 0 ? 1.0 / MAX_DEBT_SECONDS : earned) - slow,
+                    -Math.max(1, MAX_DEBT_SECONDS * earned), MAX_CREDIT + earned);
             boolean overdrawn = credit < 0 && slow > earned;
             requests = 0;
             slow = 0;
-            long p99 = quiet.p99();
-            limit = quiet.samples() < LEAST_SAMPLES
+            long p99 = baseline.p99();
+            limit = baseline.samples() < MIN_SAMPLES
                     ? Long.MAX_VALUE
-                    : Math.max((long) (SLOWDOWN * p99), p99 + UNNOTICED);
+                    : Math.max((long) (MAX_SLOWDOWN * p99), p99 + MIN_SLOWDOWN_NANOS);
             return overdrawn;
         }
     }
@@ -96,46 +96,46 @@ public final class AdaptiveRate {
         this.nanos = nanos;
         this.windowBegin = nanos.getAsLong();
         this.lastWork = windowBegin - PAUSE_EVERY;
-        this.lastWanted = lastWork;
+        this.lastMoveDemand = lastWork;
         this.lastRequest = lastWork;
         this.lastQuiet = lastWork;
         this.pauseEnd = lastWork;
     }
 
-    public synchronized void request(Kind kind, Duration latency) {
+    public synchronized void recordClientRequest(Kind kind, Duration latency) {
         long now = advance();
         long took = latency.toNanos();
-        Tracked tracked = kinds.computeIfAbsent(kind, _ -> new Tracked());
+        LatencyBudget budget = kinds.computeIfAbsent(kind, _ -> new LatencyBudget());
         lastRequest = now;
-        if (now - took - lastWork > SETTLING) {
-            tracked.quiet.add(took);
+        if (now - took - lastWork > DISK_SETTLE_NANOS) {
+            budget.baseline.add(took);
             lastQuiet = now;
         }
         // The time between two packs counts too: clients judge all their requests together.
-        if (now - lastWanted < WINDOW) {
-            tracked.requests++;
-            tracked.slow += took > tracked.limit ? 1 : 0;
+        if (now - lastMoveDemand < WINDOW) {
+            budget.requests++;
+            budget.slow += took > budget.limit ? 1 : 0;
         }
     }
 
-    synchronized void worked(long bytes) {
+    synchronized void recordMovedBytes(long bytes) {
         lastWork = advance();
-        lastWanted = lastWork;
+        lastMoveDemand = lastWork;
         bytesInWindow += bytes;
     }
 
-    synchronized void waiting() {
-        lastWanted = advance();
+    synchronized void recordWaitingMove() {
+        lastMoveDemand = advance();
     }
 
     /** Bytes of small objects that may move in a second; infinite at full speed. */
-    public synchronized double perSecond() {
+    public synchronized double bytesPerSecond() {
         long now = advance();
-        return now - lastRequest > BLIND ? initial : rate >= FULL ? Double.POSITIVE_INFINITY : rate;
+        return now - lastRequest > IDLE_TIMEOUT_NANOS ? initial : rate >= UNTHROTTLED_RATE ? Double.POSITIVE_INFINITY : rate;
     }
 
     /** Returns how many nanoseconds moves must pause for a baseline measurement. */
-    synchronized long pause() {
+    synchronized long remainingPauseNanos() {
         long now = advance();
         return Math.max(0, pauseEnd - now);
     }
@@ -143,35 +143,35 @@ public final class AdaptiveRate {
     private long advance() {
         long now = nanos.getAsLong();
         if (now - windowBegin >= WINDOW) {
-            steer(now);
+            adjustRate(now);
             windowBegin = now;
             bytesInWindow = 0;
         }
         return now;
     }
 
-    private void steer(long now) {
+    private void adjustRate(long now) {
         boolean overdrawn = false;
         boolean inDebt = false;
-        for (Tracked tracked : kinds.values()) {
-            overdrawn |= tracked.settle();
-            inDebt |= tracked.credit < 0;
+        for (LatencyBudget budget : kinds.values()) {
+            overdrawn |= budget.closeWindow();
+            inDebt |= budget.credit < 0;
         }
-        if (now - lastWanted > BLIND) {
+        if (now - lastMoveDemand > IDLE_TIMEOUT_NANOS) {
             // After an idle period the load may differ, so restart with doubling, as TCP does.
             rate = Math.max(rate, initial);
-            rise = 2;
+            growthFactor = 2;
         }
-        if (now - lastRequest > BLIND || lastWork - windowBegin < 0) {
+        if (now - lastRequest > IDLE_TIMEOUT_NANOS || lastWork - windowBegin < 0) {
             return;
         }
         if (overdrawn) {
             // Halve the measured throughput, because the limit may be far above what the disks and target achieve.
             double moved = bytesInWindow * 1e9 / (now - windowBegin);
-            rate = Math.max(LEAST, Math.min(rate, moved > 0 ? Math.max(moved, rate / 8) : rate) / 2);
-            rise = CAUTIOUS_RISE;
+            rate = Math.max(MIN_RATE, Math.min(rate, moved > 0 ? Math.max(moved, rate / 8) : rate) / 2);
+            growthFactor = CAUTIOUS_RISE;
         } else if (!inDebt) {
-            rate = Math.min(FULL, rate * rise);
+            rate = Math.min(UNTHROTTLED_RATE, rate * growthFactor);
         }
         if (now - lastQuiet >= PAUSE_EVERY && now - pauseEnd >= PAUSE_EVERY) {
             pauseEnd = now + PAUSE;

@@ -11,7 +11,7 @@ public final class BlockCompressor implements AutoCloseable {
     /** Higher levels take at least twice as long, and save less than a further tenth. */
     private static final int LEVEL = 1;
     /** Compression must save a sixteenth, because decompression also takes time. */
-    private static final int LEAST_SAVED = 16;
+    private static final int MIN_SAVING_DIVISOR = 16;
 
     private final ZstdCompressCtx zstd = new ZstdCompressCtx().setLevel(LEVEL);
     private byte[] frame = new byte[0];
@@ -23,7 +23,7 @@ public final class BlockCompressor implements AutoCloseable {
             frame = new byte[bound];
         }
         int compressed = zstd.compressByteArray(frame, 0, frame.length, bytes, offset, length);
-        return pays(length, compressed)
+        return savesEnough(length, compressed)
                 ? ByteBuffer.wrap(frame, 0, compressed)
                 : ByteBuffer.wrap(bytes, offset, length);
     }
@@ -33,8 +33,8 @@ public final class BlockCompressor implements AutoCloseable {
         return ZstdVersion.VERSION + " " + LEVEL;
     }
 
-    public static boolean pays(long length, long compressed) {
-        return compressed < length - length / LEAST_SAVED;
+    public static boolean savesEnough(long length, long compressed) {
+        return compressed < length - length / MIN_SAVING_DIVISOR;
     }
 
     @Override

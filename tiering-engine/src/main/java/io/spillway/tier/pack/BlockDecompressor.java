@@ -13,7 +13,7 @@ public final class BlockDecompressor implements AutoCloseable {
     private byte[] frame = new byte[0];
 
     /** Returns a reused input buffer of at least this size. */
-    public byte[] frame(int bytes) {
+    public byte[] frameBuffer(int bytes) {
         if (frame.length < bytes) {
             frame = new byte[bytes];
         }
@@ -23,7 +23,7 @@ public final class BlockDecompressor implements AutoCloseable {
     /**
      * Decompresses a block into a buffer that has space for it.
      *
-     * @param stored the frame's length, at the start of the array from {@link #frame}
+     * @param stored the frame's length, at the start of the array from {@link #frameBuffer}
      * @param length the uncompressed length
      * @throws MalformedPackException if the frame is damaged
      */

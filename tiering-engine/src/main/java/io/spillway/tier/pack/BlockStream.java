@@ -24,7 +24,7 @@ public final class BlockStream {
         this.in = in;
         this.decompressor = decompressor;
         this.stored = stored;
-        byte[] lengths = new byte[stored == length ? 0 : BlockTable.bytes(length)];
+        byte[] lengths = new byte[stored == length ? 0 : BlockTable.tableBytes(length)];
         fill(lengths, 0, lengths.length);
         this.table = BlockTable.of(length, stored, lengths);
     }
@@ -57,13 +57,13 @@ public final class BlockStream {
         if (next == table.blocks()) {
             return false;
         }
-        int bytes = table.stored(next);
+        int bytes = table.storedLength(next);
         int length = table.length(next++);
         if (bytes == length) {
             fill(into.array(), into.arrayOffset() + into.position(), length);
             into.position(into.position() + length);
         } else {
-            fill(decompressor.frame(bytes), 0, bytes);
+            fill(decompressor.frameBuffer(bytes), 0, bytes);
             decompressor.decompress(bytes, length, into);
         }
         if (next == table.blocks()) {

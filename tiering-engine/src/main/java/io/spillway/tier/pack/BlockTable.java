@@ -17,8 +17,8 @@ public final class BlockTable {
     }
 
     /** Returns the size of a compressed metachunk's length table; 0 for a single block. */
-    public static int bytes(long length) {
-        return length <= Pack.BLOCK_BYTES ? 0 : 4 * PackFormat.blocks(length);
+    public static int tableBytes(long length) {
+        return length <= Pack.BLOCK_BYTES ? 0 : 4 * PackFormat.blockCount(length);
     }
 
     /**
@@ -26,14 +26,14 @@ public final class BlockTable {
      *
      * @param length the uncompressed length
      * @param stored the length in the pack
-     * @param lengths the first {@link #bytes} stored bytes, if compressed
+     * @param lengths the first {@link #tableBytes} stored bytes, if compressed
      * @throws MalformedPackException if the lengths are inconsistent
      */
     public static BlockTable of(long length, long stored, byte[] lengths) throws MalformedPackException {
         if (stored == length) {
             return new BlockTable(length, new int[0]);
         }
-        BlockTable table = new BlockTable(length, new int[PackFormat.blocks(length) + 1]);
+        BlockTable table = new BlockTable(length, new int[PackFormat.blockCount(length) + 1]);
         ByteBuffer each = ByteBuffer.wrap(lengths);
         table.starts[0] = lengths.length;
         for (int block = 0; block < table.blocks(); block++) {
@@ -44,7 +44,7 @@ public final class BlockTable {
             }
             table.starts[block + 1] = table.starts[block] + (int) frame;
         }
-        if (stored != total(length, table.starts[table.blocks()])) {
+        if (stored != paddedLength(length, table.starts[table.blocks()])) {
             throw new MalformedPackException("the blocks of a compressed metachunk take " + table.starts[table.blocks()]
                     + " bytes, and not " + stored);
         }
@@ -55,12 +55,12 @@ public final class BlockTable {
      * Returns the stored length of a compressed metachunk whose last frame ends at {@code end}. One byte is added if it
      * would equal the original length, which means uncompressed. A single block of that length is uncompressed.
      */
-    public static long total(long length, long end) {
+    public static long paddedLength(long length, long end) {
         return end == length && length > Pack.BLOCK_BYTES ? end + 1 : end;
     }
 
     public int blocks() {
-        return PackFormat.blocks(length);
+        return PackFormat.blockCount(length);
     }
 
     /** Returns a block's uncompressed length. */
@@ -73,7 +73,7 @@ public final class BlockTable {
         return starts.length == 0 ? Math.min(length, (long) block * Pack.BLOCK_BYTES) : starts[block];
     }
 
-    public int stored(int block) {
+    public int storedLength(int block) {
         return (int) (start(block + 1) - start(block));
     }
 }

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import com.github.luben.zstd.ZstdIOException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
-import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 
 /** Replaces a scratch file by one Zstandard frame of its bytes, and back. */
 public final class CompressedFile {
@@ -19,13 +19,13 @@ public final class CompressedFile {
     /** Most of what is left of a metadata backup are random ids and digests, so higher levels gain little. */
     private static final int LEVEL = 3;
     /** Space that stays free for the log and for deletes, which share the disk. */
-    private static final long RESERVE = 256 << 20;
+    private static final long RESERVED_FREE_BYTES = 256 << 20;
 
     private CompressedFile() {}
 
     /** Leaves the file as it is if its disk cannot spare the space for a second one. */
     public static void compress(Path file) throws IOException {
-        if (file.toFile().getUsableSpace() < Files.size(file) + RESERVE) {
+        if (file.toFile().getUsableSpace() < Files.size(file) + RESERVED_FREE_BYTES) {
             return;
         }
         Path next = file.resolveSibling(file.getFileName() + ".zst");
@@ -44,7 +44,7 @@ public final class CompressedFile {
     }
 
     /** Leaves a file that is not compressed as it is. */
-    public static void decompress(Path file) throws IOException, UnusableCopyException {
+    public static void decompress(Path file) throws IOException, UnusableBackupException {
         try (InputStream start = Files.newInputStream(file)) {
             if (!Arrays.equals(start.readNBytes(MAGIC.length), MAGIC)) {
                 return;
@@ -55,7 +55,7 @@ public final class CompressedFile {
             Files.copy(in, next, StandardCopyOption.REPLACE_EXISTING);
             Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
         } catch (ZstdIOException e) {
-            throw new UnusableCopyException("it cannot be decompressed: " + e.getMessage(), e);
+            throw new UnusableBackupException("it cannot be decompressed: " + e.getMessage(), e);
         } finally {
             Files.deleteIfExists(next);
         }

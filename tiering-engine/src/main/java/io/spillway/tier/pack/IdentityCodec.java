@@ -37,7 +37,7 @@ final class IdentityCodec {
         buffer.put(HEX.parseHex(identity.version().value())).putInt(identity.metachunk())
                 .putInt(identity.metachunks()).putLong(identity.length())
                 .putLong(identity.stored()).put(HEX.parseHex(identity.blocksDigest()));
-        return PackFormat.seal(buffer);
+        return PackFormat.appendCrc(buffer);
     }
 
     /**

@@ -25,7 +25,7 @@ public record NativeName(ContainerName bucket, ObjectKey key) {
     }
 
     /** Returns whether the key is under the native prefix, regardless of who wrote it. */
-    public static boolean is(CloudKey key) {
+    public static boolean isNative(CloudKey key) {
         return key.value().startsWith(FOLDER);
     }
 

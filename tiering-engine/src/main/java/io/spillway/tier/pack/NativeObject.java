@@ -33,7 +33,7 @@ public record NativeObject(long length, String crc32c, PackContent content, Clou
                 HexFormat.of().toHexDigits((int) crc.getValue()), content, CloudLabel.NONE);
     }
 
-    public NativeObject with(CloudLabel other) {
+    public NativeObject withLabel(CloudLabel other) {
         return new NativeObject(length, crc32c, content, other);
     }
 

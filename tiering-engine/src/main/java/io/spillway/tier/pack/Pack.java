@@ -14,10 +14,10 @@ public final class Pack implements CloudSource {
 
     private final PackLayout layout;
     private final Optional<String> crc32c;
-    private final EntryTables tables;
+    private final BlockCrcTables tables;
     private final PackContent content;
 
-    private Pack(PackLayout layout, Optional<String> crc32c, EntryTables tables, PackContent content) {
+    private Pack(PackLayout layout, Optional<String> crc32c, BlockCrcTables tables, PackContent content) {
         this.layout = layout;
         this.crc32c = crc32c;
         this.tables = tables;
@@ -25,7 +25,7 @@ public final class Pack implements CloudSource {
     }
 
     private static Pack of(PackLayout layout, PackDigest digest, PackContent content) {
-        return new Pack(layout, digest.crc32c(), new EntryTables(layout, content, digest.tables()), content);
+        return new Pack(layout, digest.crc32c(), new BlockCrcTables(layout, content, digest.computeTables()), content);
     }
 
     /**
@@ -38,7 +38,7 @@ public final class Pack implements CloudSource {
     }
 
     /** Verifies the content, but skips the whole-pack checksum, which encryption would change. */
-    public static Pack toEncrypt(PackLayout layout, PackContent content) throws IOException {
+    public static Pack forEncryption(PackLayout layout, PackContent content) throws IOException {
         return of(layout, PackDigest.ofEntries(layout, content), content);
     }
 
@@ -46,13 +46,13 @@ public final class Pack implements CloudSource {
      * Creates a pack without reading the content. Each metachunk is verified as it streams, before any later bytes, so
      * the upload of a corrupt pack can never complete.
      */
-    public static Pack unread(PackLayout layout, PackContent content) {
-        return new Pack(layout, Optional.empty(), new EntryTables(layout, content, List.of()), content);
+    public static Pack verifiedOnRead(PackLayout layout, PackContent content) {
+        return new Pack(layout, Optional.empty(), new BlockCrcTables(layout, content, List.of()), content);
     }
 
     /** Reads one uncompressed metachunk, and throws {@link PackContentException} unless it matches its identity. */
     public static void verify(PackIdentity identity, PackContent content) throws IOException {
-        byte[] _ = EntryTables.read(identity, content, 0);
+        byte[] _ = BlockCrcTables.read(identity, content, 0);
     }
 
     public PackLayout layout() {
@@ -82,7 +82,7 @@ public final class Pack implements CloudSource {
         return content.open(offset);
     }
 
-    EntryTables tables() {
+    BlockCrcTables tables() {
         return tables;
     }
 }

@@ -14,22 +14,22 @@ import java.util.zip.CheckedInputStream;
 /**
  * The checksums of a pack, computed in a first pass because a target needs them before the upload.
  *
- * @param tables each entry's encoded table of block CRCs
+ * @param computeTables each entry's encoded table of block CRCs
  * @param crc32c the whole pack's CRC-32C in lower-case hex; empty if not requested
  */
-record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
+record PackDigest(List<byte[]> computeTables, Optional<String> crc32c) {
     /** Computes the block CRCs and the whole pack's checksum. */
     static PackDigest of(PackLayout layout, PackContent content) throws IOException {
         var pack = new CRC32C();
-        List<byte[]> tables = tables(layout, content, Optional.of(pack));
+        List<byte[]> tables = computeTables(layout, content, Optional.of(pack));
         return new PackDigest(tables, Optional.of(HexFormat.of().toHexDigits((int) pack.getValue())));
     }
 
     static PackDigest ofEntries(PackLayout layout, PackContent content) throws IOException {
-        return new PackDigest(tables(layout, content, Optional.empty()), Optional.empty());
+        return new PackDigest(computeTables(layout, content, Optional.empty()), Optional.empty());
     }
 
-    private static List<byte[]> tables(PackLayout layout, PackContent content, Optional<CRC32C> pack)
+    private static List<byte[]> computeTables(PackLayout layout, PackContent content, Optional<CRC32C> pack)
             throws IOException {
         update(pack, layout.header());
         var tables = new ArrayList<byte[]>(layout.entries().size());
@@ -61,7 +61,7 @@ record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
      */
     static byte[] readEntry(InputStream in, PackIdentity identity, BlockDecompressor decompressor,
             ByteBuffer clear) throws IOException {
-        int[] crcs = new int[PackFormat.blocks(identity.length())];
+        int[] crcs = new int[PackFormat.blockCount(identity.length())];
         try {
             BlockStream blocks = new BlockStream(in, identity.length(), identity.stored(), decompressor);
             for (int block = 0; blocks.next(clear.clear()); block++) {
@@ -70,16 +70,16 @@ record PackDigest(List<byte[]> tables, Optional<String> crc32c) {
         } catch (EOFException _) {
             throw new PackContentException("the version has fewer bytes than its metadata says", null);
         }
-        return table(identity, crcs);
+        return encodeVerifiedTable(identity, crcs);
     }
 
     /** Encodes a table of block checksums, after checking them against the identity. */
-    static byte[] table(PackIdentity identity, int[] crcs) throws PackContentException {
+    static byte[] encodeVerifiedTable(PackIdentity identity, int[] crcs) throws PackContentException {
         if (!PackFormat.digest(crcs).equals(identity.blocksDigest())) {
             throw new PackContentException("metachunk " + identity.metachunk()
                     + " does not match the block checksums in its metadata; run a verification of its volume",
                     null);
         }
-        return PackFormat.table(crcs);
+        return PackFormat.encodeCrcTable(crcs);
     }
 }

@@ -32,13 +32,13 @@ final class PackFormat {
 
     private PackFormat() {}
 
-    static int blocks(long length) {
+    static int blockCount(long length) {
         return Math.toIntExact((length + BLOCK_BYTES - 1) / BLOCK_BYTES);
     }
 
     /** Bytes of the table of block CRCs that follows an entry's bytes, with the table's own CRC. */
     static int tableBytes(long length) {
-        return 4 * blocks(length) + 4;
+        return 4 * blockCount(length) + 4;
     }
 
     static int crc(byte[] bytes, int offset, int length) {
@@ -46,25 +46,25 @@ final class PackFormat {
     }
 
     /** Appends the CRC of the buffer's content, and returns all its bytes. */
-    static byte[] seal(ByteBuffer buffer) {
+    static byte[] appendCrc(ByteBuffer buffer) {
         buffer.putInt(Digests.crc32c(buffer.duplicate().flip())).flip();
         var sealed = new byte[buffer.remaining()];
         buffer.get(sealed);
         return sealed;
     }
 
-    static byte[] header(ClusterId cluster, int entries) {
-        return seal(ByteBuffer.allocate(HEADER_BYTES).putLong(HEADER_MAGIC).putShort(VERSION).putShort((short) 0)
+    static byte[] encodeHeader(ClusterId cluster, int entries) {
+        return appendCrc(ByteBuffer.allocate(HEADER_BYTES).putLong(HEADER_MAGIC).putShort(VERSION).putShort((short) 0)
                 .putInt(entries).putLong(cluster.value().getMostSignificantBits())
                 .putLong(cluster.value().getLeastSignificantBits()));
     }
 
-    static byte[] table(int[] crcs) {
+    static byte[] encodeCrcTable(int[] crcs) {
         ByteBuffer table = ByteBuffer.allocate(4 * crcs.length + 4);
         for (int crc : crcs) {
             table.putInt(crc);
         }
-        return seal(table);
+        return appendCrc(table);
     }
 
     /** Returns the SHA-256 of the block checksums in lower-case hex, as an identity stores it. */
@@ -74,7 +74,7 @@ final class PackFormat {
         return HexFormat.of().formatHex(Digests.sha256().digest(bytes.array()));
     }
 
-    static byte[] footer(long indexOffset, int indexBytes, long packBytes) {
+    static byte[] encodeFooter(long indexOffset, int indexBytes, long packBytes) {
         ByteBuffer footer = ByteBuffer.allocate(FOOTER_BYTES).putLong(indexOffset).putInt(indexBytes)
                 .putLong(packBytes);
         footer.putInt(crc(footer.array(), 0, footer.position()));

@@ -12,9 +12,9 @@ import io.spillway.cluster.api.name.ClusterId;
 /**
  * Header, footer and index of a pack, checked against each other.
  */
-record PackFrame(short version, ClusterId cluster, long indexOffset, List<Place> places) {
+record PackFrame(short version, ClusterId cluster, long indexOffset, List<IndexEntry> indexEntries) {
     /** An entry's position according to the pack's index. */
-    record Place(long offset, long dataOffset, long length) {}
+    record IndexEntry(long offset, long dataOffset, long length) {}
 
     static PackFrame read(PackBytes bytes) throws IOException {
         byte[] header = read(bytes, 0, PackFormat.HEADER_BYTES, "the header");
@@ -23,7 +23,7 @@ record PackFrame(short version, ClusterId cluster, long indexOffset, List<Place>
             throw new MalformedPackException("this object is not a Spillway pack: it does not begin with SPILPACK");
         }
         short version = head.getShort();
-        checkSeal(header, "the header");
+        verifyTrailingCrc(header, "the header");
         if (version != PackFormat.VERSION && version != PackFormat.FIRST_VERSION) {
             // The header is intact, so this is no damage.
             throw new IOException("this pack has format " + Short.toUnsignedInt(version)
@@ -32,10 +32,10 @@ record PackFrame(short version, ClusterId cluster, long indexOffset, List<Place>
         head.getShort();
         int entries = head.getInt();
         var cluster = new ClusterId(new UUID(head.getLong(), head.getLong()));
-        return footer(bytes, version, cluster, entries);
+        return readFooter(bytes, version, cluster, entries);
     }
 
-    private static PackFrame footer(PackBytes bytes, short version, ClusterId cluster, int entries) throws IOException {
+    private static PackFrame readFooter(PackBytes bytes, short version, ClusterId cluster, int entries) throws IOException {
         int digestBytes = version == PackFormat.FIRST_VERSION ? PackFormat.SHA256_BYTES : 0;
         long footerOffset = bytes.length() - PackFormat.FOOTER_BYTES - digestBytes;
         byte[] footer = read(bytes, footerOffset, PackFormat.FOOTER_BYTES + digestBytes, "the footer");
@@ -61,20 +61,20 @@ record PackFrame(short version, ClusterId cluster, long indexOffset, List<Place>
                     + Integer.toUnsignedString(entries) + " entries at offset " + indexOffset);
         }
         return new PackFrame(version, cluster, indexOffset,
-                index(read(bytes, indexOffset, indexBytes, "the index"), entries));
+                parseIndex(read(bytes, indexOffset, indexBytes, "the index"), entries));
     }
 
-    private static List<Place> index(byte[] index, int entries) throws MalformedPackException {
-        checkSeal(index, "the index");
+    private static List<IndexEntry> parseIndex(byte[] index, int entries) throws MalformedPackException {
+        verifyTrailingCrc(index, "the index");
         ByteBuffer buffer = ByteBuffer.wrap(index);
         if (buffer.getInt() != PackFormat.INDEX_MAGIC || buffer.getInt() != entries) {
             throw new MalformedPackException("the index is not one of " + entries + " entries");
         }
-        var places = new ArrayList<Place>(entries);
+        var indexEntries = new ArrayList<IndexEntry>(entries);
         for (int i = 0; i < entries; i++) {
-            places.add(new Place(buffer.getLong(), buffer.getLong(), buffer.getLong()));
+            indexEntries.add(new IndexEntry(buffer.getLong(), buffer.getLong(), buffer.getLong()));
         }
-        return places;
+        return indexEntries;
     }
 
     /** Reads exactly these bytes, which must lie inside the pack. */
@@ -92,7 +92,7 @@ record PackFrame(short version, ClusterId cluster, long indexOffset, List<Place>
     }
 
     /** Checks the CRC32C in the last four bytes. */
-    static void checkSeal(byte[] sealed, String what) throws MalformedPackException {
+    static void verifyTrailingCrc(byte[] sealed, String what) throws MalformedPackException {
         int length = sealed.length - 4;
         if (PackFormat.crc(sealed, 0, length) != ByteBuffer.wrap(sealed).getInt(length)) {
             throw new MalformedPackException(what + " is damaged: its CRC32C is not that of its bytes");

@@ -31,7 +31,7 @@ public record PackIdentity(ClusterId cluster, AccountName account, ContainerName
             throw new IllegalArgumentException(
                     "a pack entry has 1 to " + PackFormat.MAX_ENTRY_BYTES + " bytes, not " + length);
         }
-        if (stored <= 0 || stored > BlockTable.total(length, length + BlockTable.bytes(length))) {
+        if (stored <= 0 || stored > BlockTable.paddedLength(length, length + BlockTable.tableBytes(length))) {
             throw new IllegalArgumentException(length + " bytes cannot take " + stored + " in a pack");
         }
         if (blocksDigest.length() != 2 * PackFormat.SHA256_BYTES) {
@@ -39,7 +39,7 @@ public record PackIdentity(ClusterId cluster, AccountName account, ContainerName
         }
     }
 
-    public PackIdentity taking(long bytes) {
+    public PackIdentity withStoredLength(long bytes) {
         return new PackIdentity(cluster, account, container, key, version, metachunk, metachunks, length, blocksDigest,
                 bytes);
     }

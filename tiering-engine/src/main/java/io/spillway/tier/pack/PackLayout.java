@@ -68,12 +68,12 @@ public final class PackLayout {
     }
 
     /** Returns whether another pack has the same metachunks, ignoring compression. */
-    public boolean hasThoseOf(PackLayout other) {
-        return clear().equals(other.clear());
+    public boolean hasSameMetachunks(PackLayout other) {
+        return uncompressedIdentities().equals(other.uncompressedIdentities());
     }
 
-    private List<PackIdentity> clear() {
-        return entries.stream().map(Entry::identity).map(identity -> identity.taking(identity.length())).toList();
+    private List<PackIdentity> uncompressedIdentities() {
+        return entries.stream().map(Entry::identity).map(identity -> identity.withStoredLength(identity.length())).toList();
     }
 
     public boolean isCompressed() {
@@ -104,7 +104,7 @@ public final class PackLayout {
     }
 
     byte[] header() {
-        return PackFormat.header(cluster, entries.size());
+        return PackFormat.encodeHeader(cluster, entries.size());
     }
 
     byte[] index() {
@@ -112,11 +112,11 @@ public final class PackLayout {
         for (Entry entry : entries) {
             index.putLong(entry.offset()).putLong(entry.dataOffset()).putLong(entry.identity().stored());
         }
-        return PackFormat.seal(index);
+        return PackFormat.appendCrc(index);
     }
 
     byte[] footer() {
-        return PackFormat.footer(indexOffset, indexBytes, length());
+        return PackFormat.encodeFooter(indexOffset, indexBytes, length());
     }
 
     /** The index of the entry that holds this offset, which lies between the header and the index. */

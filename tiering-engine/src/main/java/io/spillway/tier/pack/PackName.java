@@ -16,9 +16,9 @@ import io.spillway.cloud.api.CloudKey;
  */
 public record PackName(String cluster, Optional<DataKey> dataKey, String day, String intent, int number) {
     /** Attempt numbers from this value up mark a pack that several objects share. */
-    public static final int SHARED = 1 << 16;
+    public static final int MIN_SHARED_NUMBER = 1 << 16;
 
-    private static final Pattern FORM = Pattern.compile("([0-9a-f-]{36})/(?:([0-9a-f]{32})/)?(\\d{4}/\\d\\d/\\d\\d)/"
+    private static final Pattern NAME_PATTERN = Pattern.compile("([0-9a-f-]{36})/(?:([0-9a-f]{32})/)?(\\d{4}/\\d\\d/\\d\\d)/"
             + "([^/.]+)(?:\\.([\\w-]{54}))?-(\\d{1,10})\\.pack");
 
     /**
@@ -31,7 +31,7 @@ public record PackName(String cluster, Optional<DataKey> dataKey, String day, St
 
     /** Parses a key; empty if it does not name a pack. */
     public static Optional<PackName> of(CloudKey key) {
-        Matcher parts = FORM.matcher(key.value());
+        Matcher parts = NAME_PATTERN.matcher(key.value());
         return parts.matches() && (parts.group(2) == null) == (parts.group(5) == null)
                 && Long.parseLong(parts.group(6)) <= Integer.MAX_VALUE
                         ? Optional.of(new PackName(parts.group(1),
@@ -52,6 +52,6 @@ public record PackName(String cluster, Optional<DataKey> dataKey, String day, St
     }
 
     public boolean isShared() {
-        return number >= SHARED;
+        return number >= MIN_SHARED_NUMBER;
     }
 }

@@ -41,9 +41,9 @@ public final class PackReader {
         var entries = new ArrayList<PackLayout.Entry>();
         long expected = PackFormat.HEADER_BYTES;
         long contentOffset = 0;
-        for (PackFrame.Place place : frame.places()) {
-            PackIdentity identity = identity(bytes, frame, place, expected);
-            entries.add(new PackLayout.Entry(identity, place.offset(), place.dataOffset(), contentOffset));
+        for (PackFrame.IndexEntry indexEntry : frame.indexEntries()) {
+            PackIdentity identity = readIdentity(bytes, frame, indexEntry, expected);
+            entries.add(new PackLayout.Entry(identity, indexEntry.offset(), indexEntry.dataOffset(), contentOffset));
             contentOffset += identity.stored();
             expected = entries.getLast().end();
         }
@@ -70,12 +70,12 @@ public final class PackReader {
     /** Reads only the first identity, which names the bucket of all entries. */
     public static PackIdentity firstIdentity(PackBytes bytes) throws IOException {
         PackFrame frame = PackFrame.read(bytes);
-        return identity(bytes, frame, frame.places().getFirst(), PackFormat.HEADER_BYTES);
+        return readIdentity(bytes, frame, frame.indexEntries().getFirst(), PackFormat.HEADER_BYTES);
     }
 
     /** Writes the verified bytes of an entry whose place is known. */
     public static void copy(PackBytes bytes, PackLayout.Entry entry, OutputStream out) throws IOException {
-        int[] crcs = table(bytes, entry.tableOffset(), entry.identity().length(), describe(entry));
+        int[] crcs = readCrcTable(bytes, entry.tableOffset(), entry.identity().length(), describe(entry));
         if (!PackFormat.digest(crcs).equals(entry.identity().blocksDigest())) {
             throw new MalformedPackException(describe(entry) + " does not have the block checksums of its identity");
         }
@@ -95,42 +95,42 @@ public final class PackReader {
         }
     }
 
-    private static int[] table(PackBytes bytes, long offset, long metachunkBytes, String entry) throws IOException {
+    private static int[] readCrcTable(PackBytes bytes, long offset, long metachunkBytes, String entry) throws IOException {
         int length = PackFormat.tableBytes(metachunkBytes);
         byte[] table = PackFrame.read(bytes, offset, length, "the block checksums of " + entry);
-        PackFrame.checkSeal(table, "the block checksums of " + entry);
+        PackFrame.verifyTrailingCrc(table, "the block checksums of " + entry);
         var crcs = new int[length / 4 - 1];
         ByteBuffer.wrap(table).asIntBuffer().get(crcs);
         return crcs;
     }
 
-    private static PackIdentity identity(PackBytes bytes, PackFrame frame, PackFrame.Place place, long expected)
+    private static PackIdentity readIdentity(PackBytes bytes, PackFrame frame, PackFrame.IndexEntry indexEntry, long expected)
             throws IOException {
-        if (place.offset() != expected) {
+        if (indexEntry.offset() != expected) {
             throw new MalformedPackException(
-                    "the index puts an entry at offset " + place.offset() + " where " + expected + " was expected");
+                    "the index puts an entry at offset " + indexEntry.offset() + " where " + expected + " was expected");
         }
-        byte[] prefix = PackFrame.read(bytes, place.offset(), IdentityCodec.PREFIX_BYTES, "an entry");
-        int fields = IdentityCodec.fieldBytes(ByteBuffer.wrap(prefix), place.offset());
+        byte[] prefix = PackFrame.read(bytes, indexEntry.offset(), IdentityCodec.PREFIX_BYTES, "an entry");
+        int fields = IdentityCodec.fieldBytes(ByteBuffer.wrap(prefix), indexEntry.offset());
         int record = IdentityCodec.PREFIX_BYTES + fields + 4;
-        if (place.offset() + record != place.dataOffset()) {
+        if (indexEntry.offset() + record != indexEntry.dataOffset()) {
             throw new MalformedPackException(
-                    "the identity at offset " + place.offset() + " does not end where the index"
-                            + " says that the bytes begin, at " + place.dataOffset());
+                    "the identity at offset " + indexEntry.offset() + " does not end where the index"
+                            + " says that the bytes begin, at " + indexEntry.dataOffset());
         }
-        byte[] whole = PackFrame.read(bytes, place.offset(), record, "an identity");
-        PackFrame.checkSeal(whole, "the identity at offset " + place.offset());
+        byte[] whole = PackFrame.read(bytes, indexEntry.offset(), record, "an identity");
+        PackFrame.verifyTrailingCrc(whole, "the identity at offset " + indexEntry.offset());
         var own = new byte[fields];
         System.arraycopy(whole, IdentityCodec.PREFIX_BYTES, own, 0, fields);
-        PackIdentity identity = IdentityCodec.decode(own, place.offset(),
-                frame.version() == PackFormat.FIRST_VERSION && place.length() > 0
-                        && place.length() <= PackFormat.MAX_ENTRY_BYTES
-                                ? Optional.of(PackFormat.digest(table(bytes, place.dataOffset() + place.length(),
-                                        place.length(), "the entry at offset " + place.offset())))
+        PackIdentity identity = IdentityCodec.decode(own, indexEntry.offset(),
+                frame.version() == PackFormat.FIRST_VERSION && indexEntry.length() > 0
+                        && indexEntry.length() <= PackFormat.MAX_ENTRY_BYTES
+                                ? Optional.of(PackFormat.digest(readCrcTable(bytes, indexEntry.dataOffset() + indexEntry.length(),
+                                        indexEntry.length(), "the entry at offset " + indexEntry.offset())))
                                 : Optional.empty());
-        if (identity.stored() != place.length()) {
+        if (identity.stored() != indexEntry.length()) {
             throw new MalformedPackException("the identity and the index have different lengths for the entry at offset "
-                    + place.offset() + ": " + identity.stored() + " and " + place.length());
+                    + indexEntry.offset() + ": " + identity.stored() + " and " + indexEntry.length());
         }
         return identity;
     }

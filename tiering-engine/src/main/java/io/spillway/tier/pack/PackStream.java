@@ -52,14 +52,14 @@ final class PackStream extends BulkInput {
     private void enterPart() throws IOException {
         PackLayout layout = pack.layout();
         if (position < PackFormat.HEADER_BYTES) {
-            computed(layout.header(), 0);
+            serveFromMemory(layout.header(), 0);
         } else if (position >= layout.footerOffset()) {
-            computed(layout.footer(), layout.footerOffset());
+            serveFromMemory(layout.footer(), layout.footerOffset());
         } else if (position >= layout.indexOffset()) {
             if (content != null && content.read() >= 0) {
                 throw new PackContentException("the version has more bytes than its metadata says", null);
             }
-            computed(layout.index(), layout.indexOffset());
+            serveFromMemory(layout.index(), layout.indexOffset());
         } else {
             enterEntry(layout.entryAt(position));
         }
@@ -68,16 +68,16 @@ final class PackStream extends BulkInput {
     private void enterEntry(int index) throws IOException {
         PackLayout.Entry entry = pack.layout().entries().get(index);
         if (position < entry.dataOffset()) {
-            computed(IdentityCodec.encode(entry.identity()), entry.offset());
+            serveFromMemory(IdentityCodec.encode(entry.identity()), entry.offset());
         } else if (position >= entry.tableOffset()) {
-            computed(pack.tables().of(index), entry.tableOffset());
+            serveFromMemory(pack.tables().tableOf(index), entry.tableOffset());
         } else {
-            part = pack.tables().passing(index, position - entry.dataOffset(), this::contentAt);
+            part = pack.tables().openRecording(index, position - entry.dataOffset(), this::contentAt);
             left = entry.tableOffset() - position;
         }
     }
 
-    private void computed(byte[] bytes, long startsAt) {
+    private void serveFromMemory(byte[] bytes, long startsAt) {
         int skipped = Math.toIntExact(position - startsAt);
         int rest = bytes.length - skipped;
         left = rest;

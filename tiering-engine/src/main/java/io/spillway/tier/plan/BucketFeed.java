@@ -30,7 +30,7 @@ final class BucketFeed {
     private final FolderFacts folders;
     private final boolean versioned;
     /** Whether expiring a current version changes how the rules apply to its older versions. */
-    private final boolean shifts;
+    private final boolean expiryAffectsOlderVersions;
     private Optional<ObjectKey> key = Optional.empty();
 
     BucketFeed(Candidates candidates, ContainerEntry container, Policy policy, Simulation simulation)
@@ -42,15 +42,15 @@ final class BucketFeed {
         this.folders = new FolderFacts(candidates, container, policy);
         Versioning versioning = candidates.versioning(container.ref());
         this.versioned = versioning == Versioning.ENABLED;
-        this.shifts = versioned && policy.judgesOld(false);
+        this.expiryAffectsOlderVersions = versioned && policy.appliesToNoncurrent(false);
         if (versioning == Versioning.SUSPENDED) {
-            simulation.versioningUnknown();
+            simulation.markVersioningUnknown();
         }
     }
 
     /** Whether noncurrent versions and delete markers matter for a policy's bill. */
-    static boolean needsOld(Policy policy) {
-        return policy.judgesOld(true) || policy.protect().target().isPresent();
+    static boolean needsNoncurrentVersions(Policy policy) {
+        return policy.appliesToNoncurrent(true) || policy.protect().target().isPresent();
     }
 
     /** @param weight how many objects each stands for */
@@ -78,7 +78,7 @@ final class BucketFeed {
     void add(Facts facts, Candidate candidate, Optional<Intent> open) throws ObjectStoreException {
         if (!facts.place().isCurrent() && !key.equals(Optional.of(candidate.generation().key()))) {
             key = Optional.of(candidate.generation().key());
-            Optional<Candidate> current = shifts ? candidates.current(container.ref(), key.get()) : Optional.empty();
+            Optional<Candidate> current = expiryAffectsOlderVersions ? candidates.current(container.ref(), key.get()) : Optional.empty();
             simulation.beginKey(current.isPresent()
                     ? Optional.of(version(folders.of(current.get()), current.get(), Optional.empty()))
                     : Optional.empty());
@@ -87,7 +87,7 @@ final class BucketFeed {
     }
 
     private Version version(Facts facts, Candidate candidate, Optional<Intent> open) {
-        return new Version(facts, candidate.target(), candidate.hasCopy(), candidate.stays().orElse(Instant.MIN),
+        return new Version(facts, candidate.target(), candidate.hasProtectionCopy(), candidate.stays().orElse(Instant.MIN),
                 open.map(Intent::state).orElse(null) instanceof TransitionState.Committed committed
                         ? committed.releaseDue()
                         : Instant.MIN,

@@ -10,7 +10,7 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.policy.Budget;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
-import io.spillway.policy.bill.Terms;
+import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.due.Outlook.Due;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Verdict;
@@ -20,12 +20,12 @@ import io.spillway.policy.forecast.BudgetUse;
 /** The conditions of a planned policy's next run: the pool's usage and the remaining budget. */
 public final class NextRun {
     private final Source source;
-    private Optional<Terms> terms = Optional.empty();
+    private Optional<BillingTerms> terms = Optional.empty();
     private Optional<Paused> paused = Optional.empty();
 
     /** Supplies the conditions once and lazily, because evaluating a capacity rule reads all buckets. */
     public interface Source {
-        Terms terms() throws ObjectStoreException;
+        BillingTerms terms() throws ObjectStoreException;
     }
 
     private record Paused(ContainerName bucket, ObjectKey key, Pass pass) {}
@@ -34,7 +34,7 @@ public final class NextRun {
         this.source = source;
     }
 
-    public synchronized Terms terms() throws ObjectStoreException {
+    public synchronized BillingTerms terms() throws ObjectStoreException {
         if (terms.isEmpty()) {
             terms = Optional.of(source.terms());
         }
@@ -57,9 +57,9 @@ public final class NextRun {
     }
 
     /** One walk over the versions, in the order of a run. For one thread. */
-    record Pass(Terms terms, BudgetUse budget) {
+    record Pass(BillingTerms terms, BudgetUse budget) {
         /** The capacity rule that decides over a version in this run, if one does. */
-        Optional<Due> pressed(Facts facts) {
+        Optional<Due> capacityAction(Facts facts) {
             return terms.conditions().pressed()
                     .filter(policy -> policy.rules().stream().anyMatch(rule -> rule.pressure() != null))
                     .flatMap(policy -> Evaluator.evaluate(new PolicyVersion(policy, 0), facts,
@@ -70,9 +70,9 @@ public final class NextRun {
         }
 
         /** Takes a move that is due now from the budget. If it does not fit, returns until when it waits at least. */
-        Optional<Instant> heldBack(Due due, Candidate version) {
+        Optional<Instant> chargeOrDefer(Due due, Candidate version) {
             return due.then() instanceof Action.Tier tier && !due.at().isAfter(terms.from())
-                    ? Optional.of(budget.take(terms.destination(tier.target()), version.generation().length(), 1,
+                    ? Optional.of(budget.reserve(terms.destination(tier.target()), version.generation().length(), 1,
                             freesCapacity(due.rule()), terms.from())).filter(grant -> grant.count() == 0)
                             .map(BudgetUse.Grant::retry)
                     : Optional.empty();

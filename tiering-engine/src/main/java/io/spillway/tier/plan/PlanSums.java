@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Expiry;
-import io.spillway.cluster.api.transition.SiteCopies;
-import io.spillway.cluster.api.transition.SiteCopies.Answer;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier.Answer;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.bill.Bill;
@@ -25,20 +25,20 @@ import io.spillway.policy.evaluation.RuleNotices;
 import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
 import io.spillway.tier.plan.PolicyPlan.Amount;
-import io.spillway.tier.plan.PolicyPlan.Braked;
+import io.spillway.tier.plan.PolicyPlan.BrakedBucket;
 import io.spillway.tier.plan.PolicyPlan.Buckets;
 import io.spillway.tier.plan.PolicyPlan.Effect;
-import io.spillway.tier.plan.PolicyPlan.Found;
+import io.spillway.tier.plan.PolicyPlan.PlanResult;
 import io.spillway.tier.plan.PolicyPlan.RuleEffect;
-import io.spillway.tier.plan.PolicyPlan.Uncopied;
+import io.spillway.tier.plan.PolicyPlan.UnreplicatedObjects;
 
 /** Adds up the effects of a plan, bucket by bucket. For one thread. */
 final class PlanSums {
     /** This many examples of each effect show whether a rule does what its author meant. */
-    private static final int EXAMPLES = 3;
+    private static final int MAX_EXAMPLES = 3;
 
     private final Optional<PolicyVersion> to;
-    private final SiteCopies copies;
+    private final SiteReplicaVerifier copies;
     private final Instant instant;
     private final Map<String, RuleEffect> rules = new LinkedHashMap<>();
     private final Map<String, Amount> waiting = new HashMap<>();
@@ -48,15 +48,15 @@ final class PlanSums {
     private Amount holdsEnding = Amount.NONE;
     private Amount movesEnding = Amount.NONE;
     private final Map<String, Amount> fetched = new TreeMap<>();
-    private final List<Braked> braked = new ArrayList<>();
-    private final List<Uncopied> uncopied = new ArrayList<>();
+    private final List<BrakedBucket> braked = new ArrayList<>();
+    private final List<UnreplicatedObjects> uncopied = new ArrayList<>();
     private long objects;
     /** The total of all versions in the current bucket. */
     private Amount all = Amount.NONE;
     private Amount current = Amount.NONE;
     private Expiring expiring = Expiring.NONE;
     /** The expiries in the current bucket that require a site replica, by site. */
-    private final Map<String, Expiring> requiring = new TreeMap<>();
+    private final Map<String, Expiring> expiringBySite = new TreeMap<>();
 
     /** @param current how many of the objects are not old versions */
     private record Expiring(long objects, long current, long bytes) {
@@ -67,7 +67,7 @@ final class PlanSums {
         }
     }
 
-    PlanSums(Optional<PolicyVersion> to, SiteCopies copies, Instant instant) {
+    PlanSums(Optional<PolicyVersion> to, SiteReplicaVerifier copies, Instant instant) {
         this.to = to;
         this.copies = copies;
         this.instant = instant;
@@ -83,15 +83,15 @@ final class PlanSums {
      * Builds the result. Effects after the next run come from the cost simulation, which models budgets and later
      * transitions.
      */
-    Found found(Buckets buckets, List<String> problems, Optional<Bill> bill) {
+    PlanResult toResult(Buckets buckets, List<String> problems, Optional<Bill> bill) {
         bill.ifPresent(made -> made.prognosis().soon().forEach((name, soon) -> rules.computeIfPresent(name,
                 (_, rule) -> new RuleEffect(rule.held(), rule.now(),
                         new Amount(Math.round(soon.objects()), Math.round(soon.bytes()))))));
         Set<String> acting = rules.keySet().stream().filter(rule -> !RuleEffect.NONE.equals(rules.get(rule)))
                 .collect(Collectors.toSet());
-        return new Found(buckets, objects, rules, holdsEnding, movesEnding, fetched, braked, uncopied, examples,
+        return new PlanResult(buckets, objects, rules, holdsEnding, movesEnding, fetched, braked, uncopied, examples,
                 problems,
-                Stream.concat(bill.map(Bill::protection).stream(), notices.map(all -> all.found(acting)).stream())
+                Stream.concat(bill.map(Bill::protection).stream(), notices.map(all -> all.collect(acting)).stream())
                         .flatMap(List::stream).toList(),
                 waiting, bill);
     }
@@ -130,7 +130,7 @@ final class PlanSums {
             Expiring one = new Expiring(1, isCurrent ? 1 : 0, size);
             Optional<String> site = ((Action.Expire) effect.moves().get().then()).requires();
             expiring = site.isPresent() ? expiring : expiring.plus(one);
-            site.ifPresent(name -> requiring.merge(name, one, Expiring::plus));
+            site.ifPresent(name -> expiringBySite.merge(name, one, Expiring::plus));
         }
         if (effect.moves().filter(due -> due.then() instanceof Action.Tier
                 || due.then() instanceof Action.Recall && !candidate.local()).isPresent()) {
@@ -141,41 +141,41 @@ final class PlanSums {
         movesEnding = effect.moveEnds() ? movesEnding.plus(size) : movesEnding;
         String kind = effect.lock().map(lock -> lock.rule()) + " " + effect.holdEnds() + " " + effect.moveEnds() + " "
                 + effect.moves().map(due -> due.rule() + due.at().isAfter(instant)).orElse("");
-        if (shown.merge(kind, 1, Integer::sum) <= EXAMPLES) {
+        if (shown.merge(kind, 1, Integer::sum) <= MAX_EXAMPLES) {
             examples.add(effect);
         }
     }
 
-    void enter() {
+    void beginBucket() {
         all = Amount.NONE;
         current = Amount.NONE;
         expiring = Expiring.NONE;
-        requiring.clear();
+        expiringBySite.clear();
     }
 
     /** Ends a bucket, and predicts the deletion brake assuming no recent expiries. Noncurrent versions count first. */
-    void leave(ContainerEntry container) {
-        requiring.forEach((site, due) -> {
-            if (copies.look(site, container.ref(), List.of(), 0) instanceof Answer.Wait(String reason)) {
-                uncopied.add(new Uncopied(container.name(), due.objects(), reason));
+    void endBucket(ContainerEntry container) {
+        expiringBySite.forEach((site, due) -> {
+            if (copies.verifyReplicas(site, container.ref(), List.of(), 0) instanceof Answer.Wait(String reason)) {
+                uncopied.add(new UnreplicatedObjects(container.name(), due.objects(), reason));
             } else {
                 expiring = expiring.plus(due);
             }
         });
         int part = to.map(version -> version.policy().brake()).orElse(100);
-        long room = all.bytes() / 100 * part + all.bytes() % 100 * part / 100;
-        long bytes = room >= expiring.bytes()
+        long byteAllowance = all.bytes() / 100 * part + all.bytes() % 100 * part / 100;
+        long bytes = byteAllowance >= expiring.bytes()
                 ? expiring.objects()
-                : (long) ((double) room / expiring.bytes() * expiring.objects());
+                : (long) ((double) byteAllowance / expiring.bytes() * expiring.objects());
         long oldExpiring = expiring.objects() - expiring.current();
         long old = Math.min(oldExpiring,
-                Math.max(Expiry.ALWAYS, Math.min(all.objects() * part / 100, bytes)));
-        long going = old < oldExpiring
+                Math.max(Expiry.BRAKE_EXEMPT_OBJECTS, Math.min(all.objects() * part / 100, bytes)));
+        long allowed = old < oldExpiring
                 ? old
                 : old + Math.min(expiring.current(),
-                        Math.max(Expiry.ALWAYS - old, Math.min(current.objects() * part / 100, bytes - old)));
-        if (going < expiring.objects()) {
-            braked.add(new Braked(container.name(), going, expiring.objects() - going, all.objects()));
+                        Math.max(Expiry.BRAKE_EXEMPT_OBJECTS - old, Math.min(current.objects() * part / 100, bytes - old)));
+        if (allowed < expiring.objects()) {
+            braked.add(new BrakedBucket(container.name(), allowed, expiring.objects() - allowed, all.objects()));
         }
     }
 }

@@ -27,12 +27,12 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Candidates.Outline;
 import io.spillway.cluster.api.transition.Candidates.Outlines;
 import io.spillway.cluster.api.transition.Candidates.Placed;
-import io.spillway.cluster.api.transition.Candidates.PlacedWalk;
+import io.spillway.cluster.api.transition.Candidates.NoncurrentCursor;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.Simulation;
-import io.spillway.policy.bill.Terms;
+import io.spillway.policy.bill.BillingTerms;
 import io.spillway.tier.run.GovernedContainers;
 
 /**
@@ -40,41 +40,41 @@ import io.spillway.tier.run.GovernedContainers;
  *
  * @param covers the buckets
  */
-public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers, Policy policy, Terms terms) {
+public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers, Policy policy, BillingTerms terms) {
     /** Each thread runs its own simulation, and uses one of a bucket's readers. */
-    private static final int MOST_THREADS = Hardware.here().scale(2, 8, 512);
+    private static final int MAX_THREADS = Hardware.detect().poolSize(2, 8, 512);
     /** With fewer objects, the exact bill is so quick that no estimate is needed. */
-    private static final long QUICK = 200_000;
-    private static final int SAMPLE = 50_000;
-    private static final int PAGE = 500;
+    private static final long MIN_OBJECTS_FOR_ESTIMATE = 200_000;
+    private static final int SAMPLE_SIZE = 50_000;
+    private static final int PAGE_SIZE = 500;
     private static final int SAMPLED_PARTS = 16;
 
     /** Creates the calculation for the buckets that the policy governs. */
-    public static PolicyBill of(Candidates candidates, PolicyVersion version, Terms terms) {
+    public static PolicyBill of(Candidates candidates, PolicyVersion version, BillingTerms terms) {
         return new PolicyBill(candidates, container -> GovernedContainers.governs(version, container), version.policy(),
                 terms);
     }
 
-    public PolicyBill with(Terms other) {
+    public PolicyBill withTerms(BillingTerms other) {
         return new PolicyBill(candidates, covers, policy, other);
     }
 
     /** Receives the progress of a calculation, and can cancel it. */
-    public interface Course {
+    public interface ProgressListener {
         /** Receives the number of objects scanned so far, from any thread. */
-        default void looked(long objects) {}
+        default void onProgress(long objects) {}
 
         /** Receives a sampled estimate before a long scan. */
-        default void estimated(Bill bill) {}
+        default void onEstimate(Bill bill) {}
 
         /** Is called before each page. After it returns false, the result must be discarded. */
-        default boolean goesOn() {
+        default boolean shouldContinue() {
             return true;
         }
     }
 
     /** A part of a bucket that one thread takes. */
-    private record Piece(ContainerEntry container, Pages pages) {}
+    private record ScanTask(ContainerEntry container, Pages pages) {}
 
     private interface Pages {
         /** Counts the next page, and returns how many objects it had; empty at the end. */
@@ -85,35 +85,35 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     private record Sample(ContainerEntry container, List<Outline> outlines, long objects) {}
 
     /** Calculates the bill. Unreadable buckets are skipped and named in the result. */
-    public Bill make(Course course) throws ObjectStoreException {
-        if (!course.goesOn()) {
-            return Bill.joined(List.of());
+    public Bill calculate(ProgressListener listener) throws ObjectStoreException {
+        if (!listener.shouldContinue()) {
+            return Bill.combine(List.of());
         }
-        estimate(QUICK, SAMPLE).ifPresent(course::estimated);
-        Queue<Piece> pieces = new ConcurrentLinkedQueue<>();
+        estimate(MIN_OBJECTS_FOR_ESTIMATE, SAMPLE_SIZE).ifPresent(listener::onEstimate);
+        Queue<ScanTask> pieces = new ConcurrentLinkedQueue<>();
         Set<String> unread = new ConcurrentSkipListSet<>();
-        GovernedContainers.each(candidates, covers, Optional.empty(), container -> {
-            if (BucketFeed.needsOld(policy)) {
-                pieces.add(new Piece(container, old(container)));
+        GovernedContainers.forEach(candidates, covers, Optional.empty(), container -> {
+            if (BucketFeed.needsNoncurrentVersions(policy)) {
+                pieces.add(new ScanTask(container, noncurrentVersionPages(container)));
             }
             for (Outlines part : outlines(container, unread)) {
-                pieces.add(new Piece(container, current(part)));
+                pieces.add(new ScanTask(container, currentVersionPages(part)));
             }
-            return course.goesOn();
+            return listener.shouldContinue();
         });
         AtomicLong objects = new AtomicLong();
-        int threads = Math.min(MOST_THREADS, Runtime.getRuntime().availableProcessors());
+        int threads = Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors());
         try (ExecutorService workers = Executors.newFixedThreadPool(threads,
                 Thread.ofPlatform().name("policy-bill-", 0).daemon().factory())) {
             List<Future<Simulation>> parts = new ArrayList<>();
             for (int thread = 0; thread < threads; thread++) {
-                parts.add(workers.submit(() -> simulate(pieces, objects, unread, course)));
+                parts.add(workers.submit(() -> simulate(pieces, objects, unread, listener)));
             }
             List<Simulation> done = new ArrayList<>();
             for (Future<Simulation> part : parts) {
                 done.add(part.get());
             }
-            return Simulation.bill(done).with(List.copyOf(unread)).lacking(List.copyOf(unread));
+            return Simulation.bill(done).withWarnings(List.copyOf(unread)).withUnreadReasons(List.copyOf(unread));
         } catch (ExecutionException e) {
             throw new IllegalStateException("internal error in the cost estimate of policy " + policy.name(), e.getCause());
         } catch (InterruptedException e) {
@@ -122,7 +122,7 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         }
     }
 
-    private static Pages current(Outlines part) {
+    private static Pages currentVersionPages(Outlines part) {
         return feed -> {
             List<Outline> page = part.next();
             feed.add(page, 1);
@@ -131,10 +131,10 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     }
 
     /** Noncurrent versions and delete markers. */
-    private Pages old(ContainerEntry container) {
-        PlacedWalk walk = candidates.placed(container.ref());
+    private Pages noncurrentVersionPages(ContainerEntry container) {
+        NoncurrentCursor walk = candidates.scanNoncurrent(container.ref());
         return feed -> {
-            Optional<List<Placed>> page = walk.next(PAGE);
+            Optional<List<Placed>> page = walk.next(PAGE_SIZE);
             for (Placed old : page.orElse(List.of())) {
                 feed.add(old);
             }
@@ -148,7 +148,7 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
                     ? candidates.outlinesWithMetadata(container.ref())
                     : candidates.outlines(container.ref());
         } catch (ObjectStoreException e) {
-            unread.add(unread(container, e));
+            unread.add(describeUnreadable(container, e));
             return List.of();
         }
     }
@@ -158,13 +158,13 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
      * much older, so of a large bucket it is read only if a sample has such files.
      */
     private boolean needsMetadata(ContainerEntry container) throws ObjectStoreException {
-        if (policy.asksForMetadata() || policy.rules().stream().anyMatch(rule -> rule.when().asksForMtime())) {
+        if (policy.dependsOnMetadata() || policy.rules().stream().anyMatch(rule -> rule.when().dependsOnMtime())) {
             return true;
         }
-        if (terms.growth() instanceof Terms.Growth.AsLately) {
+        if (terms.growth() instanceof BillingTerms.Growth.RecentTrend) {
             return false;
         }
-        if (candidates.standing(container.ref()).objects() <= SAMPLE) {
+        if (candidates.scanState(container.ref()).objects() <= SAMPLE_SIZE) {
             return true;
         }
         List<Outlines> parts = candidates.outlinesWithMetadata(container.ref());
@@ -177,23 +177,23 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         return false;
     }
 
-    private static String unread(ContainerEntry container, ObjectStoreException e) {
+    private static String describeUnreadable(ContainerEntry container, ObjectStoreException e) {
         return "bucket " + container.name() + " could not be read and is not in the estimate: " + e.getMessage();
     }
 
-    private Simulation simulate(Queue<Piece> pieces, AtomicLong objects, Set<String> unread, Course course) {
+    private Simulation simulate(Queue<ScanTask> pieces, AtomicLong objects, Set<String> unread, ProgressListener listener) {
         Simulation simulation = new Simulation(policy, terms);
-        for (Piece piece = pieces.poll(); piece != null && course.goesOn(); piece = pieces.poll()) {
+        for (ScanTask piece = pieces.poll(); piece != null && listener.shouldContinue(); piece = pieces.poll()) {
             try {
 
                 var feed = new BucketFeed(candidates, piece.container(), policy, simulation);
                 OptionalInt page = piece.pages().countNext(feed);
-                while (page.isPresent() && course.goesOn()) {
-                    course.looked(objects.addAndGet(page.getAsInt()));
+                while (page.isPresent() && listener.shouldContinue()) {
+                    listener.onProgress(objects.addAndGet(page.getAsInt()));
                     page = piece.pages().countNext(feed);
                 }
             } catch (ObjectStoreException e) {
-                unread.add(unread(piece.container(), e));
+                unread.add(describeUnreadable(piece.container(), e));
             }
         }
         return simulation;
@@ -202,22 +202,22 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
     /**
      * Extrapolates a bill from samples of each bucket.
      *
-     * @param quick the minimum number of objects for an estimate
-     * @param most the approximate sample size
+     * @param minObjects the minimum number of objects for an estimate
+     * @param sampleSize the approximate sample size
      */
-    Optional<Bill> estimate(long quick, int most) throws ObjectStoreException {
+    Optional<Bill> estimate(long minObjects, int sampleSize) throws ObjectStoreException {
         Set<String> unread = new TreeSet<>();
         Map<ContainerEntry, Long> objects = new LinkedHashMap<>();
-        GovernedContainers.each(candidates, covers, Optional.empty(), container -> {
+        GovernedContainers.forEach(candidates, covers, Optional.empty(), container -> {
             try {
-                objects.put(container, candidates.standing(container.ref()).objects());
+                objects.put(container, candidates.scanState(container.ref()).objects());
             } catch (ObjectStoreException e) {
-                unread.add(unread(container, e));
+                unread.add(describeUnreadable(container, e));
             }
             return true;
         });
         long all = objects.values().stream().mapToLong(Long::longValue).sum();
-        if (all < quick) {
+        if (all < minObjects) {
             return Optional.empty();
         }
         List<Sample> samples = new ArrayList<>();
@@ -225,7 +225,7 @@ public record PolicyBill(Candidates candidates, Predicate<ContainerEntry> covers
         long covered = 0;
         for (Map.Entry<ContainerEntry, Long> container : objects.entrySet()) {
             List<Outline> outlines = new ArrayList<>();
-            for (Outlines part : read < most ? outlines(container.getKey(), unread) : List.<Outlines>of()) {
+            for (Outlines part : read < sampleSize ? outlines(container.getKey(), unread) : List.<Outlines>of()) {
                 outlines.addAll(part.next());
             }
             if (!outlines.isEmpty()) {

@@ -20,10 +20,10 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Candidates.Placed;
-import io.spillway.cluster.api.transition.Candidates.PlacedWalk;
+import io.spillway.cluster.api.transition.Candidates.NoncurrentCursor;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
-import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.policy.Budget;
@@ -52,11 +52,11 @@ import io.spillway.tier.run.Retainer;
  * @param to the version that would follow; empty when the policy is to end
  * @param instant that decides what moves now
  */
-public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCopies copies,
+public record PolicyPlan(Candidates candidates, Transitions transitions, SiteReplicaVerifier copies,
         Optional<PolicyVersion> from, Optional<PolicyVersion> to, Instant instant, NextRun run) {
     /** How far a plan looks ahead. */
-    public static final Duration AHEAD = Prognosis.SOON;
-    private static final int OBJECTS = 500;
+    public static final Duration LOOKAHEAD = Prognosis.SOON;
+    private static final int PAGE_SIZE = 500;
 
     /** Buckets by name: which the policy would gain, lose and keep. */
     public record Buckets(List<String> gained, List<String> lost, List<String> kept) {}
@@ -70,7 +70,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
         }
     }
 
-    /** What one rule would do: objects that it holds, moves now, and moves within {@link #AHEAD}. */
+    /** What one rule would do: objects that it holds, moves now, and moves within {@link #LOOKAHEAD}. */
     public record RuleEffect(Amount held, Amount now, Amount soon) {
         static final RuleEffect NONE = new RuleEffect(Amount.NONE, Amount.NONE, Amount.NONE);
     }
@@ -78,7 +78,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     /**
      * What the change would do to one object; most have none.
      *
-     * @param moves when and by which rule its bytes move, if they do within {@link #AHEAD}
+     * @param moves when and by which rule its bytes move, if they do within {@link #LOOKAHEAD}
      * @param holdEnds whether a rule holds it now and none would then
      * @param moveEnds whether a move that is under way would be given up
      * @param overBudget whether it is due now and waits for the budget; {@code moves} has the earliest time then
@@ -93,7 +93,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
      * @param rules of the version that would follow, in its order
      * @param holdsEnding objects that a rule holds now and none would then
      * @param movesEnding objects whose move is under way and would be given up
-     * @param fetched objects that move within {@link #AHEAD} out of a target that alone has them, by its name
+     * @param fetched objects that move within {@link #LOOKAHEAD} out of a target that alone has them, by its name
      * @param braked buckets in which too much is due to expire now for the brake to let it go
      * @param uncopied buckets in which objects are due to expire and stay, since no copy of theirs counts
      * @param examples a few effects of each kind
@@ -102,8 +102,8 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
      * @param waiting by rule, what is due now and does not fit the budget
      * @param bill of the version that would follow
      */
-    public record Found(Buckets buckets, long objects, Map<String, RuleEffect> rules, Amount holdsEnding,
-            Amount movesEnding, Map<String, Amount> fetched, List<Braked> braked, List<Uncopied> uncopied,
+    public record PlanResult(Buckets buckets, long objects, Map<String, RuleEffect> rules, Amount holdsEnding,
+            Amount movesEnding, Map<String, Amount> fetched, List<BrakedBucket> braked, List<UnreplicatedObjects> uncopied,
             List<Effect> examples, List<String> problems, List<String> notices, Map<String, Amount> waiting,
             Optional<Bill> bill) {}
 
@@ -112,18 +112,18 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
      *
      * @param reason the cause and remedy
      */
-    public record Uncopied(ContainerName bucket, long objects, String reason) {}
+    public record UnreplicatedObjects(ContainerName bucket, long objects, String reason) {}
 
     /**
      * How many of a bucket's versions would expire now, and how many the deletion brake would hold for approval. Both
      * are estimates if the byte limit applies and object sizes vary.
      */
-    public record Braked(ContainerName bucket, long expiring, long waiting, long objects) {}
+    public record BrakedBucket(ContainerName bucket, long expiring, long waiting, long objects) {}
 
     /** Which buckets the change concerns, as they are now. */
     public Buckets buckets() throws ObjectStoreException {
         var buckets = new Buckets(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        each(container -> {
+        forEachAffectedBucket(container -> {
             List<String> list = !governs(from, container)
                     ? buckets.gained()
                     : governs(to, container) ? buckets.kept() : buckets.lost();
@@ -136,39 +136,39 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     /**
      * Scans every object and totals the effects.
      *
-     * @param looked receives the number scanned so far
-     * @param goesOn checked before each page; after false, the result must be discarded
+     * @param progressListener receives the number scanned so far
+     * @param shouldContinue checked before each page; after false, the result must be discarded
      */
-    public Found find(LongConsumer looked, BooleanSupplier goesOn) throws ObjectStoreException {
+    public PlanResult evaluate(LongConsumer progressListener, BooleanSupplier shouldContinue) throws ObjectStoreException {
         var sums = new PlanSums(to, copies, instant);
         NextRun.Pass pass = run.begin(budget());
         Optional<Simulation> simulation = to.map(version -> new Simulation(version.policy(), pass.terms()));
         List<String> problems = new ArrayList<>();
-        each(container -> {
-            sums.enter();
+        forEachAffectedBucket(container -> {
+            sums.beginBucket();
             try {
                 Optional<BucketFeed> feed = governs(to, container)
                         ? Optional.of(new BucketFeed(candidates, container, to.orElseThrow().policy(),
                                 simulation.orElseThrow()))
                         : Optional.empty();
                 walk(container, _ -> true, () -> {
-                    looked.accept(sums.objects());
-                    return goesOn.getAsBoolean();
+                    progressListener.accept(sums.objects());
+                    return shouldContinue.getAsBoolean();
                 }, (facts, candidate) -> {
-                    Optional<Intent> open = open(container, candidate);
+                    Optional<Intent> open = findOpenIntent(container, candidate);
                     sums.add(container, facts, candidate, effect(container, facts, candidate, open, pass));
                     if (feed.isPresent()) {
                         feed.get().add(facts, candidate, open);
                     }
                 });
-                sums.leave(container);
+                sums.endBucket(container);
             } catch (ObjectStoreException e) {
                 problems.add("bucket " + container.name() + " could not be read: " + e.getMessage());
             }
-            return goesOn.getAsBoolean();
+            return shouldContinue.getAsBoolean();
         });
-        return sums.found(buckets(), problems, simulation.filter(_ -> goesOn.getAsBoolean())
-                .map(whole -> Simulation.bill(List.of(whole)).lacking(problems)));
+        return sums.toResult(buckets(), problems, simulation.filter(_ -> shouldContinue.getAsBoolean())
+                .map(whole -> Simulation.bill(List.of(whole)).withUnreadReasons(problems)));
     }
 
     private interface Visitor {
@@ -176,19 +176,19 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     }
 
     /** Goes through a bucket as a run does: its old versions, and then the current ones for as long as their keys are wanted. */
-    private void walk(ContainerEntry container, Predicate<ObjectKey> wanted, BooleanSupplier goesOn, Visitor visitor)
+    private void walk(ContainerEntry container, Predicate<ObjectKey> wanted, BooleanSupplier shouldContinue, Visitor visitor)
             throws ObjectStoreException {
         FolderFacts folders = folders(container);
-        if (Stream.of(from, to).flatMap(Optional::stream).map(PolicyVersion::policy).anyMatch(BucketFeed::needsOld)) {
-            PlacedWalk walk = candidates.placed(container.ref());
-            for (var page = walk.next(OBJECTS); page.isPresent() && goesOn.getAsBoolean(); page = walk.next(OBJECTS)) {
+        if (Stream.of(from, to).flatMap(Optional::stream).map(PolicyVersion::policy).anyMatch(BucketFeed::needsNoncurrentVersions)) {
+            NoncurrentCursor walk = candidates.scanNoncurrent(container.ref());
+            for (var page = walk.next(PAGE_SIZE); page.isPresent() && shouldContinue.getAsBoolean(); page = walk.next(PAGE_SIZE)) {
                 for (Placed old : page.get()) {
                     visitor.visit(folders.of(old.version()).withPlace(old.place()), old.version());
                 }
             }
         }
         List<Candidate> page = page(container, Optional.empty());
-        while (!page.isEmpty() && goesOn.getAsBoolean()) {
+        while (!page.isEmpty() && shouldContinue.getAsBoolean()) {
             folders.prefetch(page);
             for (Candidate candidate : page) {
                 if (!wanted.test(candidate.generation().key())) {
@@ -204,7 +204,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
         return to.map(version -> version.policy().budget()).orElse(Budget.NONE);
     }
 
-    private Optional<Intent> open(ContainerEntry container, Candidate candidate) throws ObjectStoreException {
+    private Optional<Intent> findOpenIntent(ContainerEntry container, Candidate candidate) throws ObjectStoreException {
         return candidate.intended() ? transitions.latest(container.ref(), candidate.generation()) : Optional.empty();
     }
 
@@ -213,21 +213,21 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
      *
      * @param last receives the next cursor; it is not called at the end
      */
-    public List<Effect> effects(Optional<ContainerName> bucket, Optional<ObjectKey> after, Last last)
+    public List<Effect> effects(Optional<ContainerName> bucket, Optional<ObjectKey> after, CursorListener last)
             throws ObjectStoreException {
         List<Effect> effects = new ArrayList<>();
         Optional<NextRun.Pass> resumed = bucket.flatMap(name -> after.flatMap(key -> run.resume(name, key)));
         NextRun.Pass pass = resumed.isPresent() ? resumed.get() : run.begin(budget());
         // Resume in the cursor's bucket, after its key.
         boolean[] found = {false};
-        each(container -> {
+        forEachAffectedBucket(container -> {
             int order = bucket.map(name -> container.name().value().compareTo(name.value())).orElse(1);
             if (!budget().limits().isEmpty() && (order > 0 || resumed.isEmpty())) {
                 // What comes before the page has used some of the budget.
                 walk(container,
                         key -> order < 0 || (order == 0 && after.filter(end -> key.compareTo(end) <= 0).isPresent()),
                         () -> true,
-                        (facts, candidate) -> effect(container, facts, candidate, open(container, candidate), pass));
+                        (facts, candidate) -> effect(container, facts, candidate, findOpenIntent(container, candidate), pass));
             }
             if (order < 0) {
                 return true;
@@ -236,13 +236,13 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
             List<Candidate> page = page(container, order == 0 ? after : Optional.empty());
             folders.prefetch(page);
             for (Candidate candidate : page) {
-                effect(container, folders.of(candidate), candidate, open(container, candidate), pass)
+                effect(container, folders.of(candidate), candidate, findOpenIntent(container, candidate), pass)
                         .ifPresent(effects::add);
             }
             if (!page.isEmpty()) {
                 found[0] = true;
                 run.pause(container.name(), page.getLast().generation().key(), pass);
-                last.at(container.name(), page.getLast().generation().key());
+                last.onPageEnd(container.name(), page.getLast().generation().key());
             }
             return !found[0];
         });
@@ -250,13 +250,13 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     }
 
     /** Receives the cursor at which a page of effects ended. */
-    public interface Last {
-        void at(ContainerName bucket, ObjectKey key);
+    public interface CursorListener {
+        void onPageEnd(ContainerName bucket, ObjectKey key);
     }
 
     /** Every container that the policy governs now or would then. */
-    private void each(GovernedContainers.Visit visit) throws ObjectStoreException {
-        GovernedContainers.each(candidates, container -> governs(from, container) || governs(to, container),
+    private void forEachAffectedBucket(GovernedContainers.ContainerVisitor visit) throws ObjectStoreException {
+        GovernedContainers.forEach(candidates, container -> governs(from, container) || governs(to, container),
                 Optional.empty(), visit);
     }
 
@@ -270,36 +270,36 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     }
 
     private List<Candidate> page(ContainerEntry container, Optional<ObjectKey> after) throws ObjectStoreException {
-        return candidates.page(container.ref(), CandidateFilter.ALL, after, OBJECTS);
+        return candidates.page(container.ref(), CandidateFilter.ALL, after, PAGE_SIZE);
     }
 
     private Optional<Effect> effect(ContainerEntry container, Facts facts, Candidate candidate, Optional<Intent> open,
             NextRun.Pass pass) throws ObjectStoreException {
         Optional<Policy.Retained> lock = to.flatMap(version -> version.policy().retention(facts, instant))
                 .filter(wanted -> governs(to, container) && Retainer.isDue(candidate, wanted, instant));
-        Facts locked = lock.isPresent() && to.orElseThrow().policy().asksForLocks()
+        Facts locked = lock.isPresent() && to.orElseThrow().policy().dependsOnLocks()
                 && candidates.hasObjectLock(container.ref())
                         ? facts.lockedAtLeastUntil(lock.get().until())
                         : facts;
         Optional<Action> before = action(from, container, facts);
         Optional<Action> then = action(to, container, facts);
         Optional<Due> moves = governs(to, container)
-                ? next(locked, candidate, pass)
-                        .filter(due -> isToMove(candidate, due.then()))
+                ? nextAction(locked, candidate, pass)
+                        .filter(due -> wouldChange(candidate, due.then()))
                         .flatMap(due -> afterRelease(due, candidate, open))
                         .map(due -> isLocked(facts, candidate, due)
                                 ? new Due(candidate.lockedUntil(), due.rule(), due.then())
                                 : due)
-                        .filter(due -> !due.at().isAfter(instant.plus(AHEAD)))
+                        .filter(due -> !due.at().isAfter(instant.plus(LOOKAHEAD)))
                 : Optional.empty();
         Optional<Due> later = moves
-                .flatMap(due -> pass.heldBack(due, candidate).map(until -> new Due(until, due.rule(), due.then())));
+                .flatMap(due -> pass.chargeOrDefer(due, candidate).map(until -> new Due(until, due.rule(), due.then())));
         // The holds of a capacity policy bind only itself.
-        boolean holdEnds = (to.isPresent() || !from.orElseThrow().policy().applies().beside())
+        boolean holdEnds = (to.isPresent() || !from.orElseThrow().policy().applies().capacityOverlay())
                 && before.filter(Action.Hold.class::isInstance).isPresent()
                 && then.filter(Action.Hold.class::isInstance).isEmpty();
         boolean moveEnds = facts.place().isCurrent() && open.isPresent()
-                && isGivenUp(container, candidate, locked, open.get());
+                && wouldBeAbandoned(container, candidate, locked, open.get());
         return moves.isEmpty() && lock.isEmpty() && !holdEnds && !moveEnds
                 ? Optional.empty()
                 : Optional.of(new Effect(container.name(), candidate.generation().key(),
@@ -308,12 +308,12 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     }
 
     /** A capacity rule moves only what frees space now. */
-    private Optional<Due> next(Facts facts, Candidate candidate, NextRun.Pass pass) {
-        Optional<Due> pressed = pass.pressed(facts);
+    private Optional<Due> nextAction(Facts facts, Candidate candidate, NextRun.Pass pass) {
+        Optional<Due> pressed = pass.capacityAction(facts);
         return pressed.isPresent()
                 ? pressed.filter(
                         _ -> candidate.tieredTo().isEmpty() && candidate.stays().filter(instant::isBefore).isEmpty())
-                : next(to.orElseThrow().policy(), facts, candidate, instant);
+                : nextAction(to.orElseThrow().policy(), facts, candidate, instant);
     }
 
     private Optional<Action> action(Optional<PolicyVersion> version, ContainerEntry container, Facts facts) {
@@ -326,7 +326,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
      * Returns an object's next action. A recalled or undeleted object neither moves out nor expires before its minimum
      * local stay ends.
      */
-    public static Optional<Due> next(Policy policy, Facts facts, Candidate candidate, Instant now) {
+    public static Optional<Due> nextAction(Policy policy, Facts facts, Candidate candidate, Instant now) {
         Outlook outlook = Outlook.of(policy, facts);
         return outlook.nextDue(now, new Moves(candidate.tieredTo(),
                 candidate.storagePolicy().map(StoragePolicyName::value))).or(() -> outlook.nextDue(now))
@@ -343,7 +343,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
                 && candidate.lockedUntil().isAfter(due.at());
     }
 
-    private static boolean isToMove(Candidate candidate, Action action) {
+    private static boolean wouldChange(Candidate candidate, Action action) {
         return switch (action) {
             case Action.Tier tier -> candidate.generation().length() > 0
                     && candidate.tieredTo().filter(tier.target()::equals).isEmpty();
@@ -357,7 +357,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
 
     /** Delays a move until the previous one is released. Expiry and storage policy changes do not wait. */
     private static Optional<Due> afterRelease(Due due, Candidate candidate, Optional<Intent> open) {
-        if (!candidate.intended() || open.filter(Intent::copies).isPresent() || due.then() instanceof Action.Expire
+        if (!candidate.intended() || open.filter(Intent::makesProtectionCopy).isPresent() || due.then() instanceof Action.Expire
                 || due.then() instanceof Action.Store) {
             return Optional.of(due);
         }
@@ -367,7 +367,7 @@ public record PolicyPlan(Candidates candidates, Transitions transitions, SiteCop
     }
 
     /** Whether a move that a rule of this policy has planned would not be committed any more. */
-    private boolean isGivenUp(ContainerEntry container, Candidate candidate, Facts facts, Intent open) {
+    private boolean wouldBeAbandoned(ContainerEntry container, Candidate candidate, Facts facts, Intent open) {
         return !(open.state() instanceof TransitionState.Committed)
                 && open.cause() instanceof Cause.ByRule cause && cause.policy().equals(name())
                 && PolicyGate.objection(to, container, candidate, facts, open.movement(), cause, instant).isPresent();

@@ -48,7 +48,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
                     job.cursor));
 
     /** Few jobs run at once, because each reads or writes a whole bucket. */
-    private static final int AT_ONCE = 2;
+    private static final int MAX_CONCURRENT_JOBS = 2;
     private static final Duration POLL = Duration.ofMillis(200);
 
     private final ProtectionPorts ports;
@@ -68,23 +68,23 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
             long seen,
             long failed, String cursor, Optional<String> problem) implements StoredJob<Job> {
         @Override
-        public Job in(JobState next, Optional<String> why) {
+        public Job withState(JobState next, Optional<String> why) {
             return new Job(id, kind, reason, bucket, begun, next, seen, failed, cursor, why);
         }
 
-        Job past(String next, long objects, long failures) {
+        Job withProgress(String next, long objects, long failures) {
             return new Job(id, kind, reason, bucket, begun, state, seen + objects, failed + failures, next, problem);
         }
     }
 
     CopyJobs(ProtectionPorts ports, ProtectedList list) {
-        super("copy job", ROWS, Integer.MAX_VALUE, new Host(ports.texts(), ports.turn()::isOurs, ports.clock()));
+        super("copy job", ROWS, Integer.MAX_VALUE, new Host(ports.stateStore(), ports.leadership()::isLeader, ports.clock()));
         this.ports = ports;
         this.list = list;
     }
 
     /** Starts the jobs that have become necessary. For the root's leader. */
-    public synchronized void look() throws ObjectStoreException {
+    public synchronized void startNeededJobs() throws ObjectStoreException {
         String lost = ports.chunks().lostVolumes().stream().map(VolumeId::toString).sorted()
                 .collect(Collectors.joining(","));
         Set<String> unreadable = unreadable().keySet();
@@ -101,7 +101,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
             } else if (entry.copying() && !lost.isEmpty()) {
                 var _ = start(bucket.get(), Kind.REFETCH, Integer.toHexString(lost.hashCode()));
             } else if (entry.copiesSince()
-                    .filter(since -> since.plus(History.SHORTENING).isBefore(ports.clock().instant())).isPresent()
+                    .filter(since -> since.plus(History.SHORTENING_DELAY).isBefore(ports.clock().instant())).isPresent()
                     && start(bucket.get(), Kind.CLEANUP, entry.copiesSince().get().toString()).state().isOver()) {
                 list.put(ref, new ProtectedList.Entry(entry.on(), false, Optional.empty()));
             }
@@ -140,7 +140,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
     /** Replaces the local bytes of one version, of which a chunk is damaged or missing. */
     public void refetch(ContainerRef bucket, ObjectKey key, VersionId version) throws ObjectStoreException {
         var _ = refetch(bucket,
-                ports.candidates().exact(bucket, key, version).filter(Candidate::hasCopy).stream().toList());
+                ports.candidates().findVersion(bucket, key, version).filter(Candidate::hasProtectionCopy).stream().toList());
     }
 
     private List<Intent> refetch(ContainerRef bucket, List<Candidate> versions) throws ObjectStoreException {
@@ -157,26 +157,26 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
     }
 
     @Override
-    protected boolean admits(Job job) {
-        return runs().size() < AT_ONCE;
+    protected boolean mayStart(Job job) {
+        return runs().size() < MAX_CONCURRENT_JOBS;
     }
 
     @Override
-    protected PeriodicTask.Work steps(JobRun<Job> run) {
+    protected PeriodicTask.Work createStep(JobRun<Job> run) {
         return () -> {
             Job job = run.job();
             var bucket = new ContainerRef(job.id);
             if (job.kind == Kind.CLEANUP && ports.history().state(bucket).target().isPresent()) {
-                run.checkpoint(now -> now.in(JobState.CANCELLED));
+                run.checkpoint(now -> now.withState(JobState.CANCELLED));
                 return;
             }
             var walk = new KeptVersions(job.cursor);
             List<Candidate> page = walk.page(ports.candidates(), bucket);
             long failed = job.kind == Kind.REFETCH ? refetch(run, bucket, page) : cleanUp(bucket, page);
             // Versions that are not current are rarely read, so they are not fetched.
-            Optional<KeptVersions> next = walk.past(page).filter(at -> at.isAtCurrent() || job.kind == Kind.CLEANUP);
+            Optional<KeptVersions> next = walk.cursorAfter(page).filter(at -> at.isAtCurrent() || job.kind == Kind.CLEANUP);
             run.checkpoint(
-                    now -> next.map(at -> now.past(at.cursor(), page.size(), failed)).orElse(now.in(JobState.DONE)));
+                    now -> next.map(at -> now.withProgress(at.cursor(), page.size(), failed)).orElse(now.withState(JobState.DONE)));
         };
     }
 
@@ -184,7 +184,7 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
     private long refetch(JobRun<Job> run, ContainerRef bucket, List<Candidate> page) throws ObjectStoreException {
         List<Candidate> lacking = new ArrayList<>();
         for (Candidate version : page) {
-            if (version.local() && version.target().isPresent() && ports.chunks().lacks(bucket, version.generation())) {
+            if (version.local() && version.target().isPresent() && ports.chunks().needsRefetch(bucket, version.generation())) {
                 lacking.add(version);
             }
         }
@@ -196,17 +196,17 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
                             && intent.state() instanceof TransitionState.Open)
                     .isPresent()) {
                 ports.breaker().outage(ports.targets(), version.target().orElseThrow())
-                        .ifPresentOrElse(why -> run.waitFor(why, false), () -> run.continues(false));
+                        .ifPresentOrElse(why -> run.reportWait(why, false), () -> run.clearWait(false));
                 run.throttle().sleep(POLL);
             }
-            failed += ports.chunks().lacks(bucket, version.generation()) ? 1 : 0;
+            failed += ports.chunks().needsRefetch(bucket, version.generation()) ? 1 : 0;
         }
         return failed;
     }
 
     /** Returns how many copies stay, because the local bytes are not intact. */
     private long cleanUp(ContainerRef bucket, List<Candidate> page) throws ObjectStoreException {
-        List<Generation> copied = page.stream().filter(Candidate::hasCopy).map(Candidate::generation).toList();
+        List<Generation> copied = page.stream().filter(Candidate::hasProtectionCopy).map(Candidate::generation).toList();
         return (long) copied.size() - dropIfIntact(ports.chunks(), ports.queue(), bucket, copied).size();
     }
 
@@ -216,14 +216,14 @@ public final class CopyJobs extends JobRunner<CopyJobs.Job> {
         List<Generation> intact = new ArrayList<>();
         for (Generation version : versions) {
             try {
-                if (chunks.holds(bucket, version)) {
+                if (chunks.isIntact(bucket, version)) {
                     intact.add(version);
                 }
             } catch (ObjectStoreException.NoSuchVersion _) {
                 // The version was deleted together with its protection copy.
             }
         }
-        queue.dropCopies(bucket, intact);
+        queue.dropProtectionCopies(bucket, intact);
         return intact;
     }
 }

@@ -27,43 +27,43 @@ import io.spillway.tier.target.Target;
  * stays until the new one is committed. For the thread of the bucket's round.
  */
 final class CopyMigration {
-    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private final ProtectionPorts ports;
-    private final ProtectedBucket.Moves moves;
+    private final ProtectedBucket.CopyStarter moves;
     private final ContainerEntry bucket;
     /** The copies of one page that are under way. */
     private final Deque<Intent> pending = new ArrayDeque<>();
     private String fingerprint = "";
-    private Optional<KeptVersions> at = Optional.empty();
+    private Optional<KeptVersions> cursor = Optional.empty();
 
-    CopyMigration(ProtectionPorts ports, ProtectedBucket.Moves moves, ContainerEntry bucket) {
+    CopyMigration(ProtectionPorts ports, ProtectedBucket.CopyStarter moves, ContainerEntry bucket) {
         this.ports = ports;
         this.moves = moves;
         this.bucket = bucket;
     }
 
     boolean isDone() {
-        return at.isEmpty() && pending.isEmpty();
+        return cursor.isEmpty() && pending.isEmpty();
     }
 
     /** Works for half a round at most, so that new writes get the rest. */
     void advance(Target target, PolicyVersion policy) throws ObjectStoreException, InterruptedException {
         if (!fingerprint.equals(target.fingerprint())) {
             boolean elsewhere = !ports.readability().packs().objects()
-                    .byTarget(bucket.ref(), pack -> !pack.target().equals(target.name())).isEmpty();
-            at = Optional.of(KeptVersions.START).filter(_ -> elsewhere);
+                    .usageByTarget(bucket.ref(), pack -> !pack.target().equals(target.name())).isEmpty();
+            cursor = Optional.of(KeptVersions.START).filter(_ -> elsewhere);
             pending.clear();
             fingerprint = target.fingerprint();
         }
         long deadline = System.nanoTime() + policy.policy().protect().every().toNanos() / 2;
-        while (!isDone() && deadline - System.nanoTime() > 0 && !ports.breaker().pauses(target.name())
-                && ports.targets().rest(target.name()).isEmpty()) {
+        while (!isDone() && deadline - System.nanoTime() > 0 && !ports.breaker().isPaused(target.name())
+                && ports.targets().movePause(target.name()).isEmpty()) {
             if (pending.isEmpty()) {
                 planPage(target, policy, Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
             } else if (ports.transitions().find(bucket.ref(), pending.getFirst().id())
                     .filter(intent -> intent.state() instanceof TransitionState.Open).isPresent()) {
-                Thread.sleep(POLL);
+                Thread.sleep(POLL_INTERVAL);
             } else {
                 pending.removeFirst();
             }
@@ -73,9 +73,9 @@ final class CopyMigration {
     private void planPage(Target target, PolicyVersion policy, Duration limit)
             throws ObjectStoreException, InterruptedException {
         Instant now = ports.clock().instant();
-        List<Candidate> page = at.orElseThrow().page(ports.candidates(), bucket.ref());
+        List<Candidate> page = cursor.orElseThrow().page(ports.candidates(), bucket.ref());
         List<Candidate> stale = page.stream()
-                .filter(version -> version.hasCopy() && !version.target().equals(Optional.of(target.name())))
+                .filter(version -> version.hasProtectionCopy() && !version.target().equals(Optional.of(target.name())))
                 .filter(PolicyGate.isHeld(policy, bucket, now).negate()).toList();
         // A version without local bytes depends on its former target, as a tiered one does.
         Set<VersionId> faulty = ports.readability().localFaults(bucket.ref(), stale).keySet();
@@ -84,10 +84,10 @@ final class CopyMigration {
         if (!intact.isEmpty()) {
             pending.addAll(ports.journal().plan(bucket.ref(), intact,
                     new Intent.Cause.ByRequest(Intent.Cause.ByRequest.FIRST_COPY, now.truncatedTo(ChronoUnit.HOURS)),
-                    Movement.Tier.copy(target.name(), target.fingerprint(), target.storageClass())));
+                    Movement.Tier.protectionCopy(target.name(), target.fingerprint(), target.storageClass())));
             moves.start(List.copyOf(pending), limit);
             ports.wake().run();
         }
-        at = at.orElseThrow().past(page);
+        cursor = cursor.orElseThrow().cursorAfter(page);
     }
 }

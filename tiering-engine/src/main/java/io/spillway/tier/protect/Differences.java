@@ -16,7 +16,7 @@ final class Differences {
     private final History history;
     private final Rollback.Selection selection;
     private Optional<ObjectKey> cursor;
-    private Optional<FutureTask<History.Steps>> ahead = Optional.empty();
+    private Optional<FutureTask<History.Steps>> prefetch = Optional.empty();
 
     Differences(History history, Rollback.Selection selection, Optional<ObjectKey> cursor) {
         this.history = history;
@@ -27,14 +27,14 @@ final class Differences {
     History.Steps next() throws ObjectStoreException, InterruptedException {
         History.Steps page;
         try {
-            page = ahead.isPresent() ? ahead.get().get() : read(cursor);
+            page = prefetch.isPresent() ? prefetch.get().get() : read(cursor);
         } catch (ExecutionException _) {
             // Read again in this thread, so that a persistent failure is thrown unwrapped.
             page = read(cursor);
         }
         cursor = page.next();
-        ahead = cursor.filter(_ -> !selection.exact()).map(after -> new FutureTask<>(() -> read(Optional.of(after))));
-        ahead.ifPresent(Thread::startVirtualThread);
+        prefetch = cursor.filter(_ -> !selection.exact()).map(after -> new FutureTask<>(() -> read(Optional.of(after))));
+        prefetch.ifPresent(Thread::startVirtualThread);
         return page;
     }
 

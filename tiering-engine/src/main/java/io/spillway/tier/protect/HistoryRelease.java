@@ -26,7 +26,7 @@ final class HistoryRelease {
 
     private final ProtectionPorts ports;
     private final ContainerRef bucket;
-    private Instant released = Instant.EPOCH;
+    private Instant lastReleaseAt = Instant.EPOCH;
 
     HistoryRelease(ProtectionPorts ports, ContainerRef bucket) {
         this.ports = ports;
@@ -38,25 +38,25 @@ final class HistoryRelease {
         // Clients' writes need the space more than a rollback needs the speed.
         boolean urgent = ports.pool().isNearlyFull();
         if (!wanted.history().isPositive()
-                || (!urgent && Duration.between(released, now).abs().compareTo(RELEASE_EVERY) < 0)) {
+                || (!urgent && Duration.between(lastReleaseAt, now).abs().compareTo(RELEASE_EVERY) < 0)) {
             return;
         }
         var cause = new Cause.ByRequest(Cause.ByRequest.HISTORY, now.truncatedTo(ChronoUnit.HOURS));
         // Wait at least a minute, because a batch collects versions for that long.
         Instant before = urgent ? now : now.minus(Collections.max(List.of(wanted.keepLocal(), Duration.ofMinutes(1))));
         for (int versions = 0; versions < ProtectedBucket.MAX_PLANNED;) {
-            Optional<ProtectionQueue.Batch> batch = ports.queue().unreleased(bucket, before);
+            Optional<ProtectionQueue.Batch> batch = ports.queue().oldestUnreleasedBatch(bucket, before);
             if (batch.isEmpty()) {
-                released = now;
+                lastReleaseAt = now;
                 return;
             }
             ports.journal().plan(bucket,
                     batch.get().versions().stream()
-                            .filter(version -> version.hasCopy() && version.target().equals(Optional.of(target.name())))
+                            .filter(version -> version.hasProtectionCopy() && version.target().equals(Optional.of(target.name())))
                             .map(Candidate::generation).toList(),
                     cause,
                     new Movement.Tier(target.name(), target.fingerprint(), target.storageClass(), Duration.ZERO));
-            ports.queue().released(bucket, batch.get().id());
+            ports.queue().markReleased(bucket, batch.get().id());
             ports.wake().run();
             versions += batch.get().versions().size() + 1;
         }

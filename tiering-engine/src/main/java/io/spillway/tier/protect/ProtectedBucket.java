@@ -49,22 +49,22 @@ import org.slf4j.LoggerFactory;
  */
 public final class ProtectedBucket {
     private static final Logger LOG = LoggerFactory.getLogger(ProtectedBucket.class);
-    private static final int PAGE = 4096;
+    private static final int PAGE_SIZE = 4096;
     /** Open intents are limited because they take space in the bucket's file, and each scan reads them. */
-    static final int MAX_PLANNED = 16 * PAGE;
-    private static final Duration POLL = Duration.ofMillis(100);
+    static final int MAX_PLANNED = 16 * PAGE_SIZE;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     /** Held versions are reviewed periodically, because a hold may end by age or by a tag. */
     private static final Duration REVIEW_EVERY = Duration.ofHours(6);
     /** This many bytes fill their packs, so uploading them between rounds adds almost no requests. */
-    private static final long WORTH_AN_UPLOAD = 64 << 20;
-    private static final int LOOKS_IN_A_ROUND = 5;
+    private static final long MIN_UPLOAD_AHEAD_BYTES = 64 << 20;
+    private static final int UPLOAD_CHECKS_PER_ROUND = 5;
     /** Newer writes would overtake copies that gave up their wait. A target that hangs ends the wait much sooner. */
     private static final Duration SLOT_TIMEOUT = Duration.ofMinutes(10);
     private static final Instant AFTER_SEED = Instant.EPOCH.plusMillis(1);
 
     private final ProtectionPorts ports;
     private final ProtectionQueue queue;
-    private final Moves moves;
+    private final CopyStarter moves;
     private final NamespaceBackup namespace;
     private final ContainerEntry bucket;
     private final ProtectionAlarms alarms;
@@ -73,7 +73,7 @@ public final class ProtectedBucket {
     private final AtomicBoolean running = new AtomicBoolean();
     /** Held while copies are planned and started, so that newer writes do not take the slots of older ones. */
     private final Semaphore starting = new Semaphore(1);
-    private long nextLook = System.nanoTime();
+    private long nextUploadCheckNanos = System.nanoTime();
     private volatile PolicyVersion policy;
     private volatile boolean frozen;
     private volatile boolean configured;
@@ -85,21 +85,21 @@ public final class ProtectedBucket {
     private volatile boolean catchingUp;
     /** The oldest write that the last round left without a copy. */
     private Instant lastOldest = AFTER_SEED;
-    private long due = System.nanoTime();
+    private long nextRoundNanos = System.nanoTime();
     /** The last version planned for the bucket's initial copy. */
-    private Optional<VersionId> seeded = Optional.empty();
-    private Optional<Intent> seedMark = Optional.empty();
+    private Optional<VersionId> initialCopyCursor = Optional.empty();
+    private Optional<Intent> initialCopyIntent = Optional.empty();
 
     /** Starts planned copies. */
-    public interface Moves {
+    public interface CopyStarter {
         void start(List<Intent> planned, Duration limit) throws InterruptedException;
     }
 
     interface NamespaceBackup {
-        void make(Target target) throws ObjectStoreException, CloudException, IOException;
+        void backUpTo(Target target) throws ObjectStoreException, CloudException, IOException;
     }
 
-    ProtectedBucket(ProtectionPorts ports, Moves moves, NamespaceBackup namespace, ContainerEntry bucket,
+    ProtectedBucket(ProtectionPorts ports, CopyStarter moves, NamespaceBackup namespace, ContainerEntry bucket,
             PolicyVersion policy) {
         this.ports = ports;
         this.queue = ports.queue();
@@ -116,11 +116,11 @@ public final class ProtectedBucket {
         return bucket.ref();
     }
 
-    private Protection wanted() {
+    private Protection protectionSettings() {
         return policy.policy().protect();
     }
 
-    void follow(PolicyVersion now, boolean isFrozen) throws ObjectStoreException {
+    void applyPolicy(PolicyVersion now, boolean isFrozen) throws ObjectStoreException {
         if (!configured || !now.policy().name().equals(policy.policy().name()) || now.number() != policy.number()) {
             policy = now;
             frozen = isFrozen;
@@ -134,7 +134,7 @@ public final class ProtectedBucket {
     /** The bucket's state, after it has been given its settings. A secondary gets them once it is promoted. */
     private History.State state() throws ObjectStoreException {
         History.State state = ports.history().state(ref());
-        Protection wanted = wanted();
+        Protection wanted = protectionSettings();
         if (frozen || ended || !state.writing()
                 || (state.keep().equals(wanted.history()) && state.target().equals(wanted.target()))) {
             return state;
@@ -146,9 +146,9 @@ public final class ProtectedBucket {
     /** True once in each interval, and at once if the last round has outlasted it. */
     boolean isDue() {
         long now = System.nanoTime();
-        boolean isDue = now - due >= 0;
+        boolean isDue = now - nextRoundNanos >= 0;
         if (isDue) {
-            due = running.get() ? now + TimeUnit.SECONDS.toNanos(1) : Math.max(due + intervalNanos(), now);
+            nextRoundNanos = running.get() ? now + TimeUnit.SECONDS.toNanos(1) : Math.max(nextRoundNanos + intervalNanos(), now);
         }
         return isDue;
     }
@@ -157,16 +157,16 @@ public final class ProtectedBucket {
      * Returns the round interval, halved while uploads lag because a recovery point is then already old when published.
      */
     private long intervalNanos() {
-        return wanted().every().toNanos() / (catchingUp ? 2 : 1);
+        return protectionSettings().every().toNanos() / (catchingUp ? 2 : 1);
     }
 
     /** Returns true a few times per interval. */
-    boolean isTimeToLook() {
-        boolean isTime = System.nanoTime() - nextLook >= 0;
+    boolean isUploadAheadDue() {
+        boolean isTime = System.nanoTime() - nextUploadCheckNanos >= 0;
         if (isTime) {
-            nextLook = System.nanoTime() + wanted().every().toNanos() / LOOKS_IN_A_ROUND;
+            nextUploadCheckNanos = System.nanoTime() + protectionSettings().every().toNanos() / UPLOAD_CHECKS_PER_ROUND;
         }
-        return isTime && wanted().target().isPresent();
+        return isTime && protectionSettings().target().isPresent();
     }
 
     /** Uploads between rounds and during their backups, so that each round has little left. */
@@ -174,9 +174,9 @@ public final class ProtectedBucket {
         try {
             History.State state = ports.history().state(ref());
             Optional<Target> target = target(state).filter(found -> state.progress().oldest().isPresent()
-                    && !ports.breaker().pauses(found.name()) && ports.targets().rest(found.name()).isEmpty());
+                    && !ports.breaker().isPaused(found.name()) && ports.targets().movePause(found.name()).isEmpty());
             if (target.isPresent()) {
-                boolean _ = startCopies(target.get(), WORTH_AN_UPLOAD);
+                boolean _ = startCopies(target.get(), MIN_UPLOAD_AHEAD_BYTES);
             }
         } catch (ObjectStoreException e) {
             LOG.debug("The copies of bucket {} wait for its next round: {}", bucket.name(), e.getMessage());
@@ -189,30 +189,30 @@ public final class ProtectedBucket {
     }
 
     /** Marks a round as running; returns false if one already is. */
-    boolean begin() {
+    boolean tryBeginRound() {
         return running.compareAndSet(false, true);
     }
 
     /** Updates the alarms without calling a target, so it works even while a round hangs. */
-    void watch() {
+    void updateAlarms() {
         try {
-            alarms.look(ports.history().state(ref()), wanted().every(), failure);
+            alarms.update(ports.history().state(ref()), protectionSettings().every(), failure);
         } catch (ObjectStoreException e) {
-            alarms.unknown(String.valueOf(e.getMessage()));
+            alarms.reportUnknownState(String.valueOf(e.getMessage()));
         }
     }
 
-    void end() {
+    void stop() {
         ended = true;
         alarms.clear();
     }
 
-    void round() {
+    void runRound() {
         try {
             ports.history().correctTimes(ref());
             Optional<Target> target = target(state());
             if (target.isPresent()) {
-                round(target.get());
+                runRound(target.get());
             }
         } catch (ObjectStoreException | IOException e) {
             failure = Optional.of(String.valueOf(e.getMessage()));
@@ -226,44 +226,44 @@ public final class ProtectedBucket {
         }
     }
 
-    private void round(Target target) throws ObjectStoreException, IOException, InterruptedException {
-        review();
+    private void runRound(Target target) throws ObjectStoreException, IOException, InterruptedException {
+        requeueHeldAndLost();
         migration.advance(target, policy);
         Progress progress = progress();
         boolean idle = progress.recoveryPoint().equals(Optional.of(Instant.MAX)) && isBackedUp(target);
         if (idle) {
             catchingUp = false;
         }
-        if (idle && !ports.breaker().pauses(target.name()) && ports.targets().rest(target.name()).isEmpty()) {
+        if (idle && !ports.breaker().isPaused(target.name()) && ports.targets().movePause(target.name()).isEmpty()) {
             try {
-                target.ownership().watchForRivals(wanted().every());
+                target.ownership().checkForSecondWriter(protectionSettings().every());
             } catch (CloudException.Refused e) {
-                ports.breaker().failed(target, e);
+                ports.breaker().recordFailure(target, e);
             } catch (CloudException e) {
                 LOG.debug("The health check of target {} reports an outage: {}", target.name(), e.getMessage());
             }
         }
         if (!idle && ports.breaker().admits(target)) {
-            if (ports.targets().rest(target.name()).isEmpty()) {
-                copy(target);
+            if (ports.targets().movePause(target.name()).isEmpty()) {
+                copyQueuedVersions(target);
             }
             try {
                 long begun = System.nanoTime();
                 failure = backUp(target);
                 backupNanos = System.nanoTime() - begun;
             } catch (CloudException e) {
-                ports.breaker().failed(target, e);
+                ports.breaker().recordFailure(target, e);
                 failure = Optional.of(String.valueOf(e.getMessage()));
             }
         }
-        release.plan(target, wanted());
+        release.plan(target, protectionSettings());
     }
 
     private Progress progress() throws ObjectStoreException {
         return ports.history().state(ref()).progress();
     }
 
-    private void copy(Target target) throws ObjectStoreException, InterruptedException {
+    private void copyQueuedVersions(Target target) throws ObjectStoreException, InterruptedException {
         Instant begun = ports.clock().instant();
         // Leaves time for the backup, so that a bucket that is behind still publishes a point in every interval.
         long every = intervalNanos();
@@ -271,15 +271,15 @@ public final class ProtectedBucket {
         boolean started = startCopies(target, 0);
         boolean seeds = true;
         Set<Generation> examined = new HashSet<>();
-        for (Progress now = progress(); !ended && end - System.nanoTime() > 0 && !ports.breaker().pauses(target.name())
+        for (Progress now = progress(); !ended && end - System.nanoTime() > 0 && !ports.breaker().isPaused(target.name())
                 && (now.seeding()
                         || now.oldest().filter(oldest -> !oldest.isAfter(begun)).isPresent()); now = progress()) {
             started = started || startCopies(target, 0);
             if (now.seeding()) {
-                queue.seed(ref());
+                queue.queueExistingVersions(ref());
             } else {
                 seeds = seeds && planFirstCopy(target);
-                Thread.sleep(POLL);
+                Thread.sleep(POLL_INTERVAL);
                 markUnreadable(examined);
             }
         }
@@ -292,20 +292,20 @@ public final class ProtectedBucket {
     /** Stops waiting for the versions whose copy has failed because their own bytes are damaged. */
     private void markUnreadable(Set<Generation> examined) throws ObjectStoreException {
         List<Candidate> failed = new ArrayList<>();
-        for (Generation version : ports.readability().suspects(ref())) {
+        for (Generation version : ports.readability().suspectVersions(ref())) {
             if (examined.add(version)) {
-                ports.candidates().exact(ref(), version.key(), version.version())
+                ports.candidates().findVersion(ref(), version.key(), version.version())
                         .filter(found -> found.target().isEmpty()).ifPresent(failed::add);
             }
         }
-        queue.mark(ref(), List.copyOf(ports.readability().localFaults(ref(), failed).keySet()), Standing.LOST);
+        queue.setStanding(ref(), List.copyOf(ports.readability().localFaults(ref(), failed).keySet()), Standing.LOST);
     }
 
     /**
      * Plans and starts protection copies of new writes, if a page has the minimum size. Returns false if another thread
      * is doing so.
      */
-    private boolean startCopies(Target target, long leastBytes) throws ObjectStoreException {
+    private boolean startCopies(Target target, long minBytes) throws ObjectStoreException {
         if (!starting.tryAcquire()) {
             return false;
         }
@@ -315,15 +315,15 @@ public final class ProtectedBucket {
                     ports.clock().instant().truncatedTo(ChronoUnit.MILLIS));
             Optional<Queued> last = Optional.empty();
             List<Intent> planned = new ArrayList<>();
-            for (int met = 0; met < MAX_PLANNED; met += PAGE) {
-                List<Queued> page = queue.page(ref(), Standing.WAITING, last.map(Queued::time).orElse(AFTER_SEED),
-                        last.map(ProtectedBucket::id), PAGE);
+            for (int scanned = 0; scanned < MAX_PLANNED; scanned += PAGE_SIZE) {
+                List<Queued> page = queue.listQueued(ref(), Standing.WAITING, last.map(Queued::time).orElse(AFTER_SEED),
+                        last.map(ProtectedBucket::id), PAGE_SIZE);
                 if (page.stream().map(Queued::version).filter(version -> !version.intended())
-                        .mapToLong(version -> version.generation().length()).sum() < leastBytes) {
+                        .mapToLong(version -> version.generation().length()).sum() < minBytes) {
                     break;
                 }
                 planned.addAll(plan(page, target, cause));
-                if (page.size() < PAGE) {
+                if (page.size() < PAGE_SIZE) {
                     break;
                 }
                 last = Optional.of(page.getLast());
@@ -353,21 +353,21 @@ public final class ProtectedBucket {
 
     /** Plans the next page of older versions once the last one has begun to move. Returns false at the end of them. */
     private boolean planFirstCopy(Target target) throws ObjectStoreException, InterruptedException {
-        if (seedMark.isPresent() && ports.transitions().find(ref(), seedMark.get().id())
+        if (initialCopyIntent.isPresent() && ports.transitions().find(ref(), initialCopyIntent.get().id())
                 .filter(intent -> intent.state() instanceof TransitionState.Planned).isPresent()) {
             return true;
         }
-        List<Queued> page = queue.page(ref(), Standing.WAITING, Instant.EPOCH, seeded, PAGE).stream()
+        List<Queued> page = queue.listQueued(ref(), Standing.WAITING, Instant.EPOCH, initialCopyCursor, PAGE_SIZE).stream()
                 .filter(queued -> queued.time().isBefore(AFTER_SEED)).toList();
         // One cause for an hour's pages, so that they share packs.
         List<Intent> planned = plan(page, target, new Cause.ByRequest(Cause.ByRequest.FIRST_COPY,
                 ports.clock().instant().truncatedTo(ChronoUnit.HOURS)));
         // The engine starts those for which no slot is free now.
         moves.start(planned, Duration.ZERO);
-        seedMark = planned.stream().findFirst();
-        seedMark.ifPresent(_ -> ports.wake().run());
-        seeded = page.size() < PAGE ? Optional.empty() : Optional.of(id(page.getLast()));
-        return seeded.isPresent();
+        initialCopyIntent = planned.stream().findFirst();
+        initialCopyIntent.ifPresent(_ -> ports.wake().run());
+        initialCopyCursor = page.size() < PAGE_SIZE ? Optional.empty() : Optional.of(id(page.getLast()));
+        return initialCopyCursor.isPresent();
     }
 
     private static VersionId id(Queued queued) {
@@ -375,7 +375,7 @@ public final class ProtectedBucket {
     }
 
     private List<Intent> plan(List<Queued> page, Target target, Cause cause) throws ObjectStoreException {
-        Map<Standing, List<Queued>> sorted = sort(page);
+        Map<Standing, List<Queued>> sorted = classify(page);
         for (Standing standing : List.of(Standing.HELD, Standing.LOST)) {
             mark(sorted, standing);
         }
@@ -388,7 +388,7 @@ public final class ProtectedBucket {
         return waiting.isEmpty()
                 ? List.of()
                 : ports.journal().plan(ref(), List.copyOf(waiting.keySet()), cause,
-                        Movement.Tier.copy(target.name(), target.fingerprint(), target.storageClass()),
+                        Movement.Tier.protectionCopy(target.name(), target.fingerprint(), target.storageClass()),
                         version -> FileTimes.mtime(waiting.getOrDefault(version, Map.of())));
     }
 
@@ -397,14 +397,14 @@ public final class ProtectedBucket {
      * would delay the recovery point.
      */
     private boolean waitsForWindow(Generation version) throws ObjectStoreException {
-        return ports.journal().open(ref(), version)
+        return ports.journal().findOpenIntent(ref(), version)
                 .filter(move -> move.state() instanceof TransitionState.Planned
                         && move.cause() instanceof Cause.ByRule rule && ports.policies().newest(rule.policy())
                                 .filter(its -> !its.policy().window().isOpen(ports.clock().instant())).isPresent())
                 .isPresent();
     }
 
-    private Map<Standing, List<Queued>> sort(List<Queued> page) throws ObjectStoreException {
+    private Map<Standing, List<Queued>> classify(List<Queued> page) throws ObjectStoreException {
         Predicate<Candidate> isHeld = PolicyGate.isHeld(policy, bucket, ports.clock().instant());
         Set<VersionId> lost = ports.readability()
                 .localFaults(ref(), page.stream().map(Queued::version).toList()).keySet();
@@ -419,27 +419,27 @@ public final class ProtectedBucket {
     }
 
     private void mark(Map<Standing, List<Queued>> sorted, Standing standing) throws ObjectStoreException {
-        queue.mark(ref(), sorted.getOrDefault(standing, List.of()).stream().map(ProtectedBucket::id).toList(),
+        queue.setStanding(ref(), sorted.getOrDefault(standing, List.of()).stream().map(ProtectedBucket::id).toList(),
                 standing);
     }
 
     /** Requeues versions whose hold has ended, or whose volumes have returned. */
-    private void review() throws ObjectStoreException {
+    private void requeueHeldAndLost() throws ObjectStoreException {
         Instant now = ports.clock().instant();
         if (Duration.between(reviewed, now).abs().compareTo(REVIEW_EVERY) >= 0) {
             reviewed = now;
             for (Standing standing : List.of(Standing.HELD, Standing.LOST)) {
-                for (List<Queued> page = queue.page(ref(), standing, Instant.EPOCH, Optional.empty(), PAGE); !page
-                        .isEmpty(); page = queue.page(ref(), standing, page.getLast().time(),
-                                Optional.of(id(page.getLast())), PAGE)) {
-                    mark(sort(page), Standing.WAITING);
+                for (List<Queued> page = queue.listQueued(ref(), standing, Instant.EPOCH, Optional.empty(), PAGE_SIZE); !page
+                        .isEmpty(); page = queue.listQueued(ref(), standing, page.getLast().time(),
+                                Optional.of(id(page.getLast())), PAGE_SIZE)) {
+                    mark(classify(page), Standing.WAITING);
                 }
             }
         }
     }
 
     private boolean isBackedUp(Target target) throws ObjectStoreException {
-        return ports.recorded().recorded(ref()).stream()
+        return ports.backupRecords().latestBackups(ref()).stream()
                 .anyMatch(backup -> backup.complete() && backup.object().fingerprint().equals(target.fingerprint()));
     }
 
@@ -452,11 +452,11 @@ public final class ProtectedBucket {
         }
         Progress before = state.progress();
         if (before.recoveryPoint().isEmpty()) {
-            namespace.make(target);
+            namespace.backUpTo(target);
         }
         if (!isBackedUp(target)) {
             var _ = ports.backups().renew(ref(), target);
-            ports.breaker().answered(target);
+            ports.breaker().recordResponse(target);
         }
         try {
             ports.locks().lockRound(ref());
@@ -465,7 +465,7 @@ public final class ProtectedBucket {
             return Optional.of("its copies cannot be locked: " + e.getMessage());
         }
         if (before.recoveryPoint().isPresent() || migration.isDone()) {
-            queue.publish(ref(), before, time);
+            queue.publishRecoveryPoint(ref(), before, time);
         }
         return Optional.empty();
     }

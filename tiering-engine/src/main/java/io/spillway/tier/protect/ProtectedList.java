@@ -8,14 +8,14 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.policy.Protection;
 
 /** The buckets whose file may say that they are protected, so that no other file has to be read to turn protection off. */
-record ProtectedList(KeptTexts texts) {
-    private static final RowCodec<Entry> ROWS = RowLayout.PROTECTED_BUCKET.ofFields(
+record ProtectedList(StateStore stateStore) {
+    private static final RowCodec<Entry> KEY_PREFIX = RowLayout.PROTECTED_BUCKET.ofFields(
             (_, row) -> new Entry(!row.text("protection").equals("off"), row.text("protection").equals("target"),
                     row.optional("copies-since").map(Instant::parse)),
             entry -> List.of(entry.copying ? "target" : entry.on ? "history" : "off", entry.copiesSince));
@@ -39,15 +39,15 @@ record ProtectedList(KeptTexts texts) {
 
     Map<ContainerRef, Entry> all() {
         Map<ContainerRef, Entry> all = new HashMap<>();
-        ROWS.in(texts).all().forEach((id, entry) -> all.put(new ContainerRef(id), entry));
+        KEY_PREFIX.in(stateStore).all().forEach((id, entry) -> all.put(new ContainerRef(id), entry));
         return all;
     }
 
     void put(ContainerRef bucket, Entry entry) throws ObjectStoreException {
         if (entry.equals(Entry.NONE)) {
-            ROWS.in(texts).delete(bucket.value());
+            KEY_PREFIX.in(stateStore).delete(bucket.value());
         } else {
-            ROWS.in(texts).put(bucket.value(), entry);
+            KEY_PREFIX.in(stateStore).put(bucket.value(), entry);
         }
     }
 }

@@ -16,7 +16,7 @@ import io.spillway.tier.target.Targets;
 /** The two alarms of a bucket: its recovery point is behind, and a wave of overwrites or deletes. */
 public final class ProtectionAlarms {
     /** Beyond two rounds: one upload and one backup may take this long without a fault. */
-    private static final Duration SLACK = Duration.ofMinutes(1);
+    private static final Duration LAG_TOLERANCE = Duration.ofMinutes(1);
 
     private final ProtectionPorts ports;
     private final ContainerEntry bucket;
@@ -29,15 +29,15 @@ public final class ProtectionAlarms {
         this.bucket = bucket;
     }
 
-    public static String behind(ContainerName bucket) {
+    public static String lagSubject(ContainerName bucket) {
         return "protection of bucket " + bucket;
     }
 
-    private String waves() {
+    private String waveSubject() {
         return "changes in bucket " + bucket.name();
     }
 
-    synchronized void look(History.State state, Duration every, Optional<String> failure) throws ObjectStoreException {
+    synchronized void update(History.State state, Duration every, Optional<String> failure) throws ObjectStoreException {
         Instant now = ports.clock().instant();
         if (!state.writing()) {
             wave = Optional.empty();
@@ -45,20 +45,20 @@ public final class ProtectionAlarms {
         } else if (state.position() != position) {
             wave = Wave.find(ports.history(), bucket.ref(), state, now);
             // A wave that the bucket cannot remember ends with time, so it is looked for again.
-            position = wave.isEmpty() || wave.get().remember(ports.history(), bucket.ref()) ? state.position() : -1;
+            position = wave.isEmpty() || wave.get().save(ports.history(), bucket.ref()) ? state.position() : -1;
         }
         wave.ifPresentOrElse(
-                found -> ports.alarms().raise(waves(), found.describe(bucket.name())),
-                () -> ports.alarms().clear(waves()));
+                found -> ports.alarms().raise(waveSubject(), found.describe(bucket.name())),
+                () -> ports.alarms().clear(waveSubject()));
         Optional<String> lag = state.writing() && state.target().isPresent()
-                ? lag(state.target().get(), state.progress(), now.minus(every.multipliedBy(2)).minus(SLACK), failure)
+                ? describeLag(state.target().get(), state.progress(), now.minus(every.multipliedBy(2)).minus(LAG_TOLERANCE), failure)
                 : Optional.empty();
-        lag.ifPresentOrElse(why -> ports.alarms().raise(behind(bucket.name()), why),
-                () -> ports.alarms().clear(behind(bucket.name())));
+        lag.ifPresentOrElse(why -> ports.alarms().raise(lagSubject(bucket.name()), why),
+                () -> ports.alarms().clear(lagSubject(bucket.name())));
     }
 
     /** A first copy that makes progress is no fault. */
-    private Optional<String> lag(String target, ProtectionQueue.Progress progress, Instant limit,
+    private Optional<String> describeLag(String target, ProtectionQueue.Progress progress, Instant limit,
             Optional<String> failure)
             throws ObjectStoreException {
         Optional<String> cause = obstacle(target).or(() -> failure);
@@ -71,7 +71,7 @@ public final class ProtectionAlarms {
             return Optional.empty();
         }
         String oldest = ports.queue()
-                .page(bucket.ref(), ProtectionQueue.Standing.WAITING, Instant.EPOCH, Optional.empty(), 1)
+                .listQueued(bucket.ref(), ProtectionQueue.Standing.WAITING, Instant.EPOCH, Optional.empty(), 1)
                 .stream().findFirst().map(queued -> queued.version().generation())
                 .map(version -> "%s (%,d bytes) has not reached target %s; the line or its bandwidth limit may be too slow"
                         .formatted(Shell.quote(version.key().value()), version.length(), target))
@@ -86,15 +86,15 @@ public final class ProtectionAlarms {
         return ports.targets().find(target).isEmpty()
                 ? Optional.of("target " + target + " cannot be written to")
                 : ports.breaker().outage(ports.targets(), target)
-                        .or(() -> ports.targets().rest(target).map(Targets.Rest::reason));
+                        .or(() -> ports.targets().movePause(target).map(Targets.MovePause::reason));
     }
 
-    void unknown(String why) {
-        ports.alarms().raise(behind(bucket.name()), "is not known: " + why);
+    void reportUnknownState(String why) {
+        ports.alarms().raise(lagSubject(bucket.name()), "is not known: " + why);
     }
 
     void clear() {
-        ports.alarms().clear(behind(bucket.name()));
-        ports.alarms().clear(waves());
+        ports.alarms().clear(lagSubject(bucket.name()));
+        ports.alarms().clear(waveSubject());
     }
 }

@@ -5,7 +5,7 @@ import java.time.Clock;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.history.ProtectionQueue;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.LocalChunks;
@@ -25,11 +25,11 @@ import io.spillway.tier.target.Targets;
  * The dependencies of continuous protection.
  *
  * @param wake wakes the engine to start planned work
- * @param led lists only the buckets that this node leads
+ * @param ledCandidates lists only the buckets that this node leads
  */
-public record ProtectionPorts(History history, ProtectionQueue queue, Candidates candidates, Candidates led,
-        Transitions transitions, ContainerBackups recorded, KeptTexts texts, FormatLevels levels, LocalChunks chunks,
+public record ProtectionPorts(History history, ProtectionQueue queue, Candidates candidates, Candidates ledCandidates,
+        Transitions transitions, ContainerBackups backupRecords, StateStore stateStore, FormatLevels levels, LocalChunks chunks,
         LocalPool pool,
-        Targets targets, PolicyVersions policies, Leadership turn, IntentJournal journal, BackupMaker backups,
+        Targets targets, PolicyVersions policies, Leadership leadership, IntentJournal journal, BackupMaker backups,
         HistoryLocks locks, TargetCircuitBreaker breaker, AlarmBook alarms, Clock clock, Runnable wake,
         Readability readability) {}

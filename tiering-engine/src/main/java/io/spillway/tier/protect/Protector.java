@@ -36,7 +36,7 @@ public final class Protector implements AutoCloseable {
     private static final int MAX_ROUNDS = 32;
 
     private final ProtectionPorts ports;
-    private final ProtectedBucket.Moves moves;
+    private final ProtectedBucket.CopyStarter moves;
     private final ProtectedList list;
     private final CopyJobs copies;
     private final Map<ContainerRef, ProtectedBucket> buckets = new ConcurrentHashMap<>();
@@ -48,15 +48,15 @@ public final class Protector implements AutoCloseable {
     private String reconciledFor = "";
     private Instant reconciledAt = Instant.EPOCH;
 
-    public Protector(ProtectionPorts ports, ProtectedBucket.Moves moves) {
+    public Protector(ProtectionPorts ports, ProtectedBucket.CopyStarter moves) {
         this.ports = ports;
         this.moves = moves;
-        this.list = new ProtectedList(ports.texts());
+        this.list = new ProtectedList(ports.stateStore());
         this.copies = new CopyJobs(ports, list);
         rounds.allowCoreThreadTimeOut(true);
     }
 
-    public CopyJobs copies() {
+    public CopyJobs copyJobs() {
         return copies;
     }
 
@@ -65,7 +65,7 @@ public final class Protector implements AutoCloseable {
     }
 
     /** The buckets that have or have had a history or a target, deleted ones among them, on whichever node. */
-    public List<ContainerEntry> listed() throws ObjectStoreException {
+    public List<ContainerEntry> protectedBuckets() throws ObjectStoreException {
         List<ContainerEntry> listed = new ArrayList<>();
         for (ContainerRef bucket : list.all().keySet()) {
             ports.candidates().container(bucket).ifPresent(listed::add);
@@ -74,50 +74,50 @@ public final class Protector implements AutoCloseable {
     }
 
     /** Starts the rounds that are due. Called every second. */
-    public void look() throws ObjectStoreException {
+    public void startDueRounds() throws ObjectStoreException {
         reconcile();
         for (ProtectedBucket bucket : buckets.values()) {
             if (bucket.isDue()) {
-                bucket.watch();
-                if (bucket.begin()) {
-                    rounds.execute(bucket::round);
+                bucket.updateAlarms();
+                if (bucket.tryBeginRound()) {
+                    rounds.execute(bucket::runRound);
                 }
-            } else if (rounds.getQueue().isEmpty() && bucket.isTimeToLook()) {
+            } else if (rounds.getQueue().isEmpty() && bucket.isUploadAheadDue()) {
                 rounds.execute(bucket::uploadAhead);
             }
         }
     }
 
     /** Makes one round of each bucket in this thread. */
-    public void roundNow() throws ObjectStoreException {
+    public void runRoundsNow() throws ObjectStoreException {
         synchronized (this) {
             reconciledFor = "";
         }
         reconcile();
         for (ProtectedBucket bucket : buckets.values()) {
-            if (bucket.begin()) {
-                bucket.round();
+            if (bucket.tryBeginRound()) {
+                bucket.runRound();
             }
-            bucket.watch();
+            bucket.updateAlarms();
         }
     }
 
     /** Follows the changes of policies and buckets since the last call. */
     public synchronized void reconcile() throws ObjectStoreException {
         Instant now = ports.clock().instant();
-        String state = ports.history().registryPosition() + " " + ports.turn().peers().led();
+        String state = ports.history().registryPosition() + " " + ports.leadership().peers().ledGroups();
         if ((state.equals(reconciledFor) && Duration.between(reconciledAt, now).abs().compareTo(RECONCILE_EVERY) < 0)
                 || !ports.levels().current().isAtLeast(FormatLevel.V25)) {
             return;
         }
         Set<ContainerRef> on = new HashSet<>();
-        if (!ports.turn().peers().led().isEmpty()) {
-            ports.turn().peers().awaitRoot();
+        if (!ports.leadership().peers().ledGroups().isEmpty()) {
+            ports.leadership().peers().awaitRoot();
             List<PolicyVersion> policies = ports.policies().inForce().stream()
-                    .filter(version -> !version.policy().applies().beside()).toList();
+                    .filter(version -> !version.policy().applies().capacityOverlay()).toList();
             Map<ContainerRef, ProtectedList.Entry> listed = list.all();
             if (!listed.isEmpty() || policies.stream().anyMatch(version -> version.policy().protect().isOn())) {
-                GovernedContainers.each(ports.led(), _ -> true, Optional.empty(), bucket -> {
+                GovernedContainers.forEach(ports.ledCandidates(), _ -> true, Optional.empty(), bucket -> {
                     if (reconcile(bucket,
                             policies.stream().filter(version -> GovernedContainers.governs(version, bucket))
                                     .findFirst(),
@@ -128,7 +128,7 @@ public final class Protector implements AutoCloseable {
                 });
             }
         }
-        buckets.values().stream().filter(bucket -> !on.contains(bucket.ref())).forEach(ProtectedBucket::end);
+        buckets.values().stream().filter(bucket -> !on.contains(bucket.ref())).forEach(ProtectedBucket::stop);
         buckets.keySet().retainAll(on);
         reconciledFor = state;
         reconciledAt = now;
@@ -154,7 +154,7 @@ public final class Protector implements AutoCloseable {
                 buckets.computeIfAbsent(bucket.ref(),
                         _ -> new ProtectedBucket(ports, moves, this::backUpNamespace, bucket,
                                 policy.orElseThrow()))
-                        .follow(policy.orElseThrow(), frozen);
+                        .applyPolicy(policy.orElseThrow(), frozen);
             }
         } catch (ObjectStoreException e) {
             LOG.warn("The protection of bucket {} cannot be set now: {}", bucket.name(), e.getMessage());
@@ -173,7 +173,7 @@ public final class Protector implements AutoCloseable {
 
     @Override
     public void close() {
-        buckets.values().forEach(ProtectedBucket::end);
+        buckets.values().forEach(ProtectedBucket::stop);
         rounds.shutdownNow();
         copies.close();
         try {

@@ -37,7 +37,7 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
         List<String> reasons)
         implements
             StoredJob<Rollback> {
-    static final RowCodec<Rollback> ROWS = RowLayout.ROLLBACK.of(Rollback::parse, Rollback::text);
+    static final RowCodec<Rollback> ROWS = RowLayout.ROLLBACK.of(Rollback::parse, Rollback::encode);
     /** A tally stores one unnamed count for each of these. The list is part of format 25, and must never change. */
     private static final List<Action> STORED_ACTIONS = List.of(Action.RESTORE, Action.REVERT, Action.REMOVE,
             Action.VERSIONS, Action.COPY, Action.GONE, Action.SKIPPED);
@@ -66,7 +66,7 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
     public record Tally(Map<Action, Long> keys, long bytes, long copiedBytes, List<Example> examples) {
         static final Tally NONE = new Tally(Map.of(), 0, 0, List.of());
         /** With the longest keys, the plan and the progress still fit one row. */
-        private static final int EXAMPLES = 5;
+        private static final int MAX_EXAMPLES = 5;
 
         public long count(Action action) {
             return keys.getOrDefault(action, 0L);
@@ -100,7 +100,7 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
                 long size = step.version().map(Generation::length).orElse(0L);
                 back += step.action() == Action.RESTORE || step.action() == Action.REVERT ? size : 0;
                 copied += step.action() == Action.COPY ? size : 0;
-                if (counts.merge(step.action(), 1L, Long::sum) <= EXAMPLES) {
+                if (counts.merge(step.action(), 1L, Long::sum) <= MAX_EXAMPLES) {
                     more.add(new Example(step.action(), step.key().value()));
                 }
             }
@@ -111,7 +111,7 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
     public record Example(Action action, String key) {}
 
     @Override
-    public Rollback in(JobState next, Optional<String> why) {
+    public Rollback withState(JobState next, Optional<String> why) {
         return new Rollback(id, selection, begun, position, next, why, started, cursor, planned, done, reasons);
     }
 
@@ -120,20 +120,20 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
                 List.of());
     }
 
-    Rollback past(Optional<ObjectKey> next, List<Step> steps, Collection<String> found) {
+    Rollback withProgress(Optional<ObjectKey> next, List<Step> steps, Collection<String> found) {
         boolean plans = state == JobState.PLANNING;
         return new Rollback(id, selection, begun, position, state, problem, started, next,
                 plans ? planned.plus(steps) : planned, plans ? done : done.plus(steps),
                 Stream.concat(reasons.stream(), found.stream()).distinct().limit(MAX_REASONS).toList());
     }
 
-    Rollback counting(History.Changed changed) {
+    Rollback withCommittedChanges(History.Changed changed) {
         return new Rollback(id, selection, begun, position, state, problem, started, cursor, planned,
                 done.atLeast(changed), reasons);
     }
 
     /** Encodes the job with one field per line. */
-    String text() {
+    String encode() {
         List<String> fields = new ArrayList<>(Stream.of(selection.container, selection.bucket.value(), selection.moment,
                 selection.prefix, selection.exact, selection.deleted, begun, position, state, problem.orElse(""),
                 started.map(Instant::toString).orElse(""), cursor.map(ObjectKey::value).orElse("")).map(String::valueOf)
@@ -158,7 +158,7 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
                 Boolean.parseBoolean(fields.next()));
         return new Rollback(id, selection, Instant.parse(fields.next()), Long.parseLong(fields.next()),
                 JobState.valueOf(fields.next()), optional(fields), optional(fields).map(Instant::parse),
-                optional(fields).map(ObjectKey::new), tally(fields), tally(fields), remaining(fields));
+                optional(fields).map(ObjectKey::new), parseTally(fields), parseTally(fields), remaining(fields));
     }
 
     private static List<String> remaining(Iterator<String> fields) {
@@ -171,7 +171,7 @@ public record Rollback(String id, Selection selection, Instant begun, long posit
         return Optional.of(fields.next()).filter(field -> !field.isEmpty());
     }
 
-    private static Tally tally(Iterator<String> fields) {
+    private static Tally parseTally(Iterator<String> fields) {
         Map<Action, Long> keys = new EnumMap<>(Action.class);
         STORED_ACTIONS.forEach(action -> keys.put(action, Long.parseLong(fields.next())));
         return new Tally(keys, Long.parseLong(fields.next()), Long.parseLong(fields.next()),

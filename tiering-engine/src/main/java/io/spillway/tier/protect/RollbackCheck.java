@@ -41,11 +41,11 @@ final class RollbackCheck {
     }
 
     /** Returns the reason for each step that would make an unreadable version current. */
-    Map<ObjectKey, String> obstacles(List<History.Step> steps) throws ObjectStoreException {
+    Map<ObjectKey, String> findUnreadable(List<History.Step> steps) throws ObjectStoreException {
         ContainerEntry bucket = bucket();
         Map<ObjectKey, Candidate> versions = new LinkedHashMap<>();
         for (History.Step step : steps) {
-            earlier(bucket, step).ifPresent(version -> versions.put(step.key(), version));
+            earlierVersion(bucket, step).ifPresent(version -> versions.put(step.key(), version));
         }
         Map<VersionId, Loss> losses = probe.losses(bucket, List.copyOf(versions.values()));
         Map<ObjectKey, String> obstacles = new LinkedHashMap<>();
@@ -84,17 +84,17 @@ final class RollbackCheck {
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(selection.bucket()));
     }
 
-    private Optional<Candidate> earlier(ContainerEntry bucket, History.Step step) throws ObjectStoreException {
+    private Optional<Candidate> earlierVersion(ContainerEntry bucket, History.Step step) throws ObjectStoreException {
         return step.version().isEmpty()
                 ? Optional.empty()
-                : candidates.exact(bucket.ref(), step.key(), step.version().get().version());
+                : candidates.findVersion(bucket.ref(), step.key(), step.version().get().version());
     }
 
     private Optional<String> segmentFault(ContainerEntry bucket, Generation version, Set<Segment> visited, int depth)
             throws ObjectStoreException {
         List<Segment> named;
         try {
-            named = depth < Segments.MAX_DEPTH ? segments.named(bucket, version) : List.of();
+            named = depth < Segments.MAX_DEPTH ? segments.listedSegments(bucket, version) : List.of();
         } catch (ObjectStoreException.NoSuchContainer _) {
             // The plan cannot read a deleted bucket's manifests. The rollback reopens the bucket, and asks again.
             return Optional.empty();
@@ -121,9 +121,9 @@ final class RollbackCheck {
         }
         ContainerEntry bucket = home.get();
         Optional<List<Candidate>> objects = afterRollback(bucket, segment);
-        if (objects.isEmpty() || !segments.satisfy(bucket, objects.get(), segment)) {
+        if (objects.isEmpty() || !segments.matchesManifest(bucket, objects.get(), segment)) {
             return Optional.of("segments in container " + segment.container() + " were deleted or changed; first run:"
-                    + " spillway bucket rollback " + bucket.name().local() + " --to " + selection.moment()
+                    + " spillway bucket rollback " + bucket.name().localName() + " --to " + selection.moment()
                     + ", then repeat this rollback");
         }
         Optional<String> fault = probe.losses(bucket, objects.get()).values().stream().findFirst()
@@ -141,13 +141,13 @@ final class RollbackCheck {
     private Optional<List<Candidate>> afterRollback(ContainerEntry bucket, Segment segment)
             throws ObjectStoreException {
         Map<ObjectKey, Candidate> objects = new HashMap<>();
-        segments.current(bucket, segment).forEach(object -> objects.put(object.generation().key(), object));
+        segments.currentObjects(bucket, segment).forEach(object -> objects.put(object.generation().key(), object));
         boolean dynamic = segment.hash().isEmpty();
         for (History.Step step : changes(bucket, segment.key(), segment::matches)) {
             if (bucket.ref().equals(selection.container()) && selection.includes(step.key())
                     && step.action() != History.Action.GONE) {
                 objects.remove(step.key());
-                earlier(bucket, step).ifPresent(object -> objects.put(step.key(), object));
+                earlierVersion(bucket, step).ifPresent(object -> objects.put(step.key(), object));
             } else if (dynamic) {
                 return Optional.empty();
             }
@@ -168,7 +168,7 @@ final class RollbackCheck {
             page.steps().stream().filter(step -> matches.test(step.key()) && step.action() != History.Action.VERSIONS)
                     .forEach(changes::add);
             after = page.next().filter(matches);
-        } while (after.isPresent() && changes.size() < 2 * Segments.MAX_DYNAMIC);
+        } while (after.isPresent() && changes.size() < 2 * Segments.MAX_DYNAMIC_SEGMENTS);
         return changes;
     }
 }

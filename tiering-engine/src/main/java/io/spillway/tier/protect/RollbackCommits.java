@@ -50,12 +50,12 @@ final class RollbackCommits {
         Differences pages = search.orElseGet(() -> new Differences(history, selection, run.job().cursor()));
         long before = run.job().done().changes();
         do {
-            run.throttle().check();
+            run.throttle().throwIfStopped();
             History.Steps page = pages.next();
             search = page.next().filter(_ -> !selection.exact()).map(_ -> pages);
             List<Step> steps = page.steps().stream()
                     .filter(step -> selection.includes(step.key()) && mayFreeSpace(step)).toList();
-            Set<ObjectKey> unreadable = check.obstacles(steps).keySet();
+            Set<ObjectKey> unreadable = check.findUnreadable(steps).keySet();
             commitWhatFits(steps.stream().map(Step::key).filter(key -> !unreadable.contains(key)).toList());
         } while (search.isPresent() && run.job().done().changes() == before);
         return run.job().done().changes() > before;
@@ -73,7 +73,7 @@ final class RollbackCommits {
         try {
             List<Step> changed = rollBack(keys).stream()
                     .filter(step -> mayFreeSpace(step) || step.action() == Action.RESTORE).toList();
-            run.report(job -> job.past(job.cursor(), changed, List.of()));
+            run.report(job -> job.withProgress(job.cursor(), changed, List.of()));
         } catch (ObjectStoreException.InsufficientStorage _) {
             if (keys.size() > 1) {
                 commitWhatFits(keys.subList(0, keys.size() / 2));

@@ -35,7 +35,7 @@ import io.spillway.tier.evidence.Readability;
 
 /** Rollbacks. A job counts first what would change, and waits to be resumed. Each key then changes atomically; the bucket does not. */
 public final class RollbackJobs extends JobRunner<Rollback> {
-    private static final int HISTORY = 20;
+    private static final int MAX_FINISHED_JOBS = 20;
     /** After a partial rollback, at most this many pages are searched for remaining changes of a wave. */
     private static final int WAVE_PAGES = 1000;
     private static final String UNKNOWN_STATE = "without a history, what the key held is not known: versioning was"
@@ -60,7 +60,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     public RollbackJobs(History history, Candidates candidates, Readability readability, Copier copier, CopyJobs copies,
             FormatLevels levels,
             Host host, RandomGenerator random) {
-        super("rollback", Rollback.ROWS, HISTORY, host);
+        super("rollback", Rollback.ROWS, MAX_FINISHED_JOBS, host);
         this.history = history;
         this.candidates = candidates;
         this.readability = readability;
@@ -71,8 +71,8 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     }
 
     /** The latest deleted bucket of a name whose history reaches a moment. */
-    public Optional<ContainerEntry> deleted(ContainerName name, Instant moment) throws ObjectStoreException {
-        for (ContainerEntry bucket : history.deleted()) {
+    public Optional<ContainerEntry> findDeletedBucket(ContainerName name, Instant moment) throws ObjectStoreException {
+        for (ContainerEntry bucket : history.deletedBuckets()) {
             if (bucket.name().equals(name) && history.state(bucket.ref()).covers(moment)
                     && history.totals(bucket.ref()).kept().versions() > 0) {
                 return Optional.of(bucket);
@@ -82,22 +82,22 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     }
 
     /** @throws JobRefusedException if neither the bucket's history nor its versions reach the moment */
-    public void requireReach(ContainerRef container, ContainerName bucket, Instant moment)
+    public void requireHistoryCovers(ContainerRef container, ContainerName bucket, Instant moment)
             throws JobRefusedException, ObjectStoreException {
         History.State state = history.state(container);
         if (!state.writing()) {
             throw new JobRefusedException(
-                    "bucket " + bucket.local() + " is a replica; roll it back at the primary site");
+                    "bucket " + bucket.localName() + " is a replica; roll it back at the primary site");
         }
         if (moment.isAfter(host().clock().instant())) {
             throw new JobRefusedException(moment + " is in the future; name an earlier time");
         }
         if (!state.covers(moment) && !state.versioned()) {
             throw new JobRefusedException(state.since()
-                    .map(since -> "the history of bucket " + bucket.local() + " begins at " + since + ", after "
+                    .map(since -> "the history of bucket " + bucket.localName() + " begins at " + since + ", after "
                             + moment
                             + "; name that time or a later one")
-                    .orElse("bucket " + bucket.local() + " has neither a history nor versions; for the future, add"
+                    .orElse("bucket " + bucket.localName() + " has neither a history nor versions; for the future, add"
                             + " \"protect: { history: 7d }\" to its policy")
                     + ". Tiered objects may still be in a backup: spillway backup restore --read-only --as-of TIME");
         }
@@ -106,16 +106,16 @@ public final class RollbackJobs extends JobRunner<Rollback> {
     public Rollback plan(Rollback.Selection selection) throws JobRefusedException, ObjectStoreException {
         levels.require(FormatLevel.V25, "a rollback");
         history.correctTimes(selection.container());
-        requireReach(selection.container(), selection.bucket(), selection.moment());
+        requireHistoryCovers(selection.container(), selection.bucket(), selection.moment());
         Instant now = host().clock().instant();
-        return add(new Rollback(HexId.inOrderOfTime(now.toEpochMilli(), random), selection, now,
+        return add(new Rollback(HexId.timeOrdered(now.toEpochMilli(), random), selection, now,
                 history.state(selection.container()).position(), JobState.PLANNING, Optional.empty(), Optional.empty(),
-                Optional.empty(), Rollback.Tally.NONE, Rollback.Tally.NONE, List.of()), MAX_OPEN);
+                Optional.empty(), Rollback.Tally.NONE, Rollback.Tally.NONE, List.of()), MAX_OPEN_JOBS);
     }
 
     /** Returns a warning if a wrong clock makes the moment of a rollback ambiguous. */
     public Optional<String> clockWarning(Rollback.Selection selection) throws ObjectStoreException {
-        return history.uncertainty(selection.container(), selection.moment()).map(period -> ("The clock was wrong"
+        return history.findUncertainPeriod(selection.container(), selection.moment()).map(period -> ("The clock was wrong"
                 + " between %s and %s, so this moment is ambiguous: the order of the changes is known, but their times"
                 + " are estimates. Roll back to the first of these times to undo all of them, or to the second to keep"
                 + " them.").formatted(period.before(), period.after()));
@@ -127,10 +127,10 @@ public final class RollbackJobs extends JobRunner<Rollback> {
         History.State state = history.state(bucket.ref());
         if (!state.writing()) {
             throw new JobRefusedException(
-                    "bucket " + bucket.name().local() + " is a replica; dismiss its wave at the primary site");
+                    "bucket " + bucket.name().localName() + " is a replica; dismiss its wave at the primary site");
         }
         if (Wave.find(history, bucket.ref(), state, host().clock().instant()).isPresent()) {
-            history.settleWave(bucket.ref());
+            history.dismissWave(bucket.ref());
         }
     }
 
@@ -142,7 +142,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
                 && Wave.find(history, bucket, history.state(bucket), host().clock().instant())
                         .filter(wave -> selection.moment().isBefore(wave.start())).isPresent()
                 && (selection.prefix().isEmpty() || isUnchangedSince(bucket, selection.moment()))) {
-            history.settleWave(bucket);
+            history.dismissWave(bucket);
         }
     }
 
@@ -156,7 +156,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
 
     /** Cancels a job, and forgets it if it has changed nothing, so that plans do not fill the history. */
     public synchronized Rollback withdraw(String id) throws JobRefusedException, ObjectStoreException {
-        Rollback job = stored(id).state().isOver() ? stored(id) : control(id, JobAction.CANCEL);
+        Rollback job = loadJob(id).state().isOver() ? loadJob(id) : control(id, JobAction.CANCEL);
         if (job.started().isEmpty()) {
             remove(id);
         }
@@ -165,18 +165,18 @@ public final class RollbackJobs extends JobRunner<Rollback> {
 
     /** Two rollbacks of one bucket would undo each other's keys. */
     @Override
-    protected boolean admits(Rollback job) {
+    protected boolean mayStart(Rollback job) {
         return job.state() == JobState.PLANNING || runs().stream().noneMatch(run -> run.state() == JobState.RUNNING
                 && run.job().selection().container().equals(job.selection().container()));
     }
 
     @Override
-    protected boolean retries(JobRun<Rollback> run, Exception failure) {
+    protected boolean shouldRetry(JobRun<Rollback> run, Exception failure) {
         return !(failure instanceof JobRefusedException);
     }
 
     @Override
-    protected PeriodicTask.Work steps(JobRun<Rollback> run) {
+    protected PeriodicTask.Work createStep(JobRun<Rollback> run) {
         var commits = new RollbackCommits(history, run);
         return () -> {
             Rollback.Selection selection = run.job().selection();
@@ -186,14 +186,14 @@ public final class RollbackJobs extends JobRunner<Rollback> {
                 run.checkpoint(job -> job.startedAt(before));
             }
             History.Changed changed = history.changedBy(selection.container(), run.job().id(), run.job().position());
-            run.report(job -> job.counting(changed));
+            run.report(job -> job.withCommittedChanges(changed));
             long saved = host().ticker().nanos();
             var pages = new Differences(history, selection, run.job().cursor());
             var check = new RollbackCheck(readability, selection);
             boolean more = true;
             while (more && !run.throttle().isStopped()
                     && host().ticker().since(saved).compareTo(CHECKPOINT_EVERY) < 0) {
-                more = page(run, selection, pages, check, commits);
+                more = processPage(run, selection, pages, check, commits);
             }
             JobState end = run.state() == JobState.PLANNING ? JobState.READY : JobState.DONE;
             boolean ended = !more;
@@ -201,7 +201,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
                 copies.repeatRefetch(selection.container());
                 settleWaveIfUndone(run.job());
             }
-            run.checkpoint(job -> ended ? job.in(end) : job);
+            run.checkpoint(job -> ended ? job.withState(end) : job);
         };
     }
 
@@ -209,21 +209,21 @@ public final class RollbackJobs extends JobRunner<Rollback> {
         if (selection.deleted()) {
             if (candidates.container(selection.container()).isEmpty()) {
                 throw new JobRefusedException(
-                        "the history of the deleted bucket " + selection.bucket().local() + " has ended");
+                        "the history of the deleted bucket " + selection.bucket().localName() + " has ended");
             }
             history.reopen(selection.container());
         }
     }
 
     /** Returns whether another page follows. */
-    private boolean page(JobRun<Rollback> run, Rollback.Selection selection, Differences pages, RollbackCheck check,
+    private boolean processPage(JobRun<Rollback> run, Rollback.Selection selection, Differences pages, RollbackCheck check,
             RollbackCommits commits)
             throws ObjectStoreException, JobRefusedException, InterruptedException {
         ContainerRef bucket = selection.container();
-        requireReach(bucket, selection.bucket(), selection.moment());
+        requireHistoryCovers(bucket, selection.bucket(), selection.moment());
         History.Steps page = pages.next();
         List<Step> selected = page.steps().stream().filter(step -> selection.includes(step.key())).toList();
-        Map<ObjectKey, String> obstacles = new LinkedHashMap<>(check.obstacles(selected));
+        Map<ObjectKey, String> obstacles = new LinkedHashMap<>(check.findUnreadable(selected));
         List<Step> gone = selected.stream().filter(step -> step.action() == Action.GONE).toList();
         if (!gone.isEmpty() && !history.state(bucket).covers(selection.moment())) {
             // Below format level 26, the command itself would remove these keys.
@@ -254,7 +254,7 @@ public final class RollbackJobs extends JobRunner<Rollback> {
                 reasons.add(why);
             });
         }
-        run.report(job -> job.past(next, steps, reasons));
+        run.report(job -> job.withProgress(next, steps, reasons));
         return next.isPresent();
     }
 

@@ -29,15 +29,15 @@ import io.spillway.cluster.api.text.Plural;
  */
 public record Wave(Instant start, Instant last, String by, String lastBy, long overwrites, long deletes) {
     static final Duration PERIOD = Duration.ofMinutes(10);
-    private static final Duration COMPARED = Duration.ofDays(8);
+    private static final Duration BASELINE_WINDOW = Duration.ofDays(8);
     /** The baseline excludes this time before a period, which may already belong to the wave. */
     private static final Duration ONSET = Duration.ofHours(1);
     /** Below format level 26 a wave cannot be dismissed, so it ends after the next morning. */
-    private static final Duration SHOWN = Duration.ofHours(24);
-    private static final long FEWEST = 20;
+    private static final Duration LEGACY_ALARM_DURATION = Duration.ofHours(24);
+    private static final long MIN_CHANGES = 20;
     /** This many changes meet the size threshold in a bucket of any size. */
-    private static final long MANY = 10_000;
-    private static final int TIMES_USUAL = 3;
+    private static final long MAX_THRESHOLD = 10_000;
+    private static final int BASELINE_FACTOR = 3;
 
     /** Returns the open wave. The bucket remembers its start for longer than it keeps the counts that show it. */
     public static Optional<Wave> find(History history, ContainerRef bucket, History.State state, Instant now)
@@ -46,10 +46,10 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
             return Optional.empty();
         }
         Optional<History.Waves> known = history.waves(bucket);
-        Optional<Wave> counted = find(history.activity(bucket, now.minus(COMPARED), PERIOD), state.objects(),
+        Optional<Wave> counted = find(history.activity(bucket, now.minus(BASELINE_WINDOW), PERIOD), state.objects(),
                 state.since().get(), known.orElse(History.Waves.NONE).settled());
         if (known.isEmpty()) {
-            return counted.filter(wave -> wave.last.plus(SHOWN).isAfter(now));
+            return counted.filter(wave -> wave.last.plus(LEGACY_ALARM_DURATION).isAfter(now));
         }
         return known.get().open().map(open -> {
             var noted = new Wave(open.start(), open.start(), open.by(), open.by(), open.overwrites(), open.deletes());
@@ -64,11 +64,11 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
     }
 
     /** Stores this wave in its bucket. Returns false below format level 26, where that is not possible. */
-    boolean remember(History history, ContainerRef bucket) throws ObjectStoreException {
+    boolean save(History history, ContainerRef bucket) throws ObjectStoreException {
         var open = new History.OpenWave(start, by, overwrites, deletes);
         Optional<History.Waves> known = history.waves(bucket);
         if (known.isPresent() && !known.get().open().equals(Optional.of(open))) {
-            history.noteWave(bucket, open);
+            history.recordWave(bucket, open);
         }
         return known.isPresent();
     }
@@ -84,23 +84,23 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
         for (Map.Entry<Instant, List<Activity>> period : periods.entrySet()) {
             Instant at = period.getKey();
             wave = wave.filter(open -> !open.wasMostlyUndone(activity, at));
-            Activity most = Collections.max(period.getValue(), Comparator.comparingLong(Wave::changes));
+            Activity busiest = Collections.max(period.getValue(), Comparator.comparingLong(Wave::changes));
             long changes = changes(period.getValue());
             long usual = all.headMap(wave.map(Wave::start).orElse(at).minus(ONSET), false).values().stream()
                     .mapToLong(Wave::changes).max().orElse(0);
             long held = objects + period.getValue().stream().mapToLong(Activity::deletes).sum();
-            long least = since.plus(ONSET).isAfter(at) ? held / 5 : Math.min(MANY, held / 20);
-            boolean unusual = changes >= Math.max(FEWEST, least) && changes > TIMES_USUAL * usual;
+            long threshold = since.plus(ONSET).isAfter(at) ? held / 5 : Math.min(MAX_THRESHOLD, held / 20);
+            boolean unusual = changes >= Math.max(MIN_CHANGES, threshold) && changes > BASELINE_FACTOR * usual;
             if (wave.isPresent()) {
                 Wave open = wave.get();
-                boolean goesOn = open.last.plus(PERIOD).equals(at) && open.lastBy.equals(most.by()) && changes > usual;
-                wave = Optional.of(unusual || goesOn ? open.plus(most) : open);
+                boolean continues = open.last.plus(PERIOD).equals(at) && open.lastBy.equals(busiest.by()) && changes > usual;
+                wave = Optional.of(unusual || continues ? open.plus(busiest) : open);
             } else if (unusual) {
                 // It may have begun just before this period.
                 Optional<Activity> before = periods.getOrDefault(at.minus(PERIOD), List.of()).stream()
-                        .filter(row -> row.by().equals(most.by()) && changes(row) > usual).findFirst();
-                var begun = new Wave(before.orElse(most).first(), at, most.by(), most.by(), 0, 0);
-                wave = Optional.of(before.map(begun::plus).orElse(begun).plus(most));
+                        .filter(row -> row.by().equals(busiest.by()) && changes(row) > usual).findFirst();
+                var begun = new Wave(before.orElse(busiest).first(), at, busiest.by(), busiest.by(), 0, 0);
+                wave = Optional.of(before.map(begun::plus).orElse(begun).plus(busiest));
             }
         }
         return wave.filter(open -> !open.wasMostlyUndone(activity, Instant.MAX));
@@ -140,6 +140,6 @@ public record Wave(Instant start, Instant last, String by, String lastBy, long o
         return ("%s and %s by access key %s, beginning at %s%s; if they were meant: spillway bucket history dismiss %s;"
                 + " otherwise see what a rollback would change with: spillway bucket rollback %6$s --to %s --plan")
                 .formatted(Plural.count(overwrites, "overwrite"), Plural.count(deletes, "delete"), by,
-                        start.truncatedTo(ChronoUnit.SECONDS), latest, bucket.local(), before());
+                        start.truncatedTo(ChronoUnit.SECONDS), latest, bucket.localName(), before());
     }
 }

@@ -121,7 +121,7 @@ public final class BatchReader {
         packs.forEach((id, indexes) -> {
             CloudRef pack = new CloudRef(new CloudKey(id.key().substring(prefix.length())),
                     Generation.Exact.of(id.version(), id.etag().orElse("")));
-            boolean encrypted = DecryptingReader.decrypts(pack.key());
+            boolean encrypted = DecryptingReader.isEncryptedPack(pack.key());
             indexes.sort(Comparator.comparingLong(index -> copies.get(index).offset()));
             long end = Long.MAX_VALUE;
             for (int index : indexes) {
@@ -137,7 +137,7 @@ public final class BatchReader {
     }
 
     private void readRun(Run run, Lane.Slot slot, Receiver receiver) throws CloudException, IOException {
-        DecryptingReader.EntryDecrypter decrypter = decryption.entries(run.pack().key());
+        DecryptingReader.EntryDecrypter decrypter = decryption.entryDecrypter(run.pack().key());
         try (Request request = new Request(run, slot); BlockDecompressor decompressor = new BlockDecompressor()) {
             ByteBuffer block = ByteBuffer.allocate(0);
             for (Entry entry : run.entries()) {

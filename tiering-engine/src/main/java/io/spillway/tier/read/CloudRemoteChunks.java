@@ -47,16 +47,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CloudRemoteChunks implements RemoteChunks {
     /** The retry delay for faults that an operator must correct. */
-    private static final Duration OPERATOR = Duration.ofMinutes(1);
+    private static final Duration OPERATOR_RETRY_DELAY = Duration.ofMinutes(1);
 
     /** Block tables are cached because a large metachunk is read in many ranges. The table for 64 MiB takes 1 KiB. */
-    private static final int TABLES = 512;
+    private static final int MAX_CACHED_TABLES = 512;
 
     private final ReadableTargets targets;
     private final CorruptionListener corruption;
 
     private final Cache<RemoteCopy, CompletableFuture<Optional<BlockTable>>> tables = Caffeine.newBuilder()
-            .maximumSize(TABLES)
+            .maximumSize(MAX_CACHED_TABLES)
             .executor(Runnable::run).build();
 
     /** Is called on the reader's thread when a remote copy has failed its checksums. */
@@ -106,7 +106,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
                             }
                         });
             } catch (CloudException e) {
-                throw translated(first, e);
+                throw translateException(first, e);
             } catch (IOException e) {
                 throw new ObjectStoreException.Unavailable("the read was interrupted", Duration.ofSeconds(1), e);
             }
@@ -114,7 +114,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
     }
 
     @Override
-    public Span upTo(RemoteCopy last) {
+    public Span openSpanUpTo(RemoteCopy last) {
         return new Span() {
             private @Nullable SpanReader span;
 
@@ -123,7 +123,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
                 if (span == null) {
                     ReadableTarget target = target(last);
                     span = new SpanReader(target.reader(),
-                            DecryptingReader.place(ref(target, last).key(), PackEntry.of(last)).end());
+                            DecryptingReader.storedRange(ref(target, last).key(), PackEntry.of(last)).end());
                 }
                 SpanReader shared = span;
                 return CloudRemoteChunks.this.open(copy, range, _ -> shared);
@@ -160,9 +160,9 @@ public final class CloudRemoteChunks implements RemoteChunks {
         ReadableTarget target = target(copy);
         CloudRef ref = ref(target, copy);
         DecryptingReader reader = new DecryptingReader(through.apply(target.reader()), target.keys());
-        Stored stored = part -> new ResumingBytes(reader, copy, ref, part);
+        StoredRangeOpener stored = part -> new ResumingBytes(reader, copy, ref, part);
         try {
-            return copy.stored() == copy.length() ? stored.open(range) : compressed(copy, range, stored);
+            return copy.stored() == copy.length() ? stored.open(range) : openCompressed(copy, range, stored);
         } catch (ObjectStoreException.Unavailable e) {
             throw PackName.of(ref.key()).flatMap(PackName::keyId).filter(target.keys()::isDestroyed).isPresent()
                     ? new ObjectStoreException.Shredded(e)
@@ -177,42 +177,42 @@ public final class CloudRemoteChunks implements RemoteChunks {
     @Override
     public boolean checksRanges(RemoteCopy copy) {
         try {
-            return copy.stored() == copy.length() && DecryptingReader.decrypts(ref(target(copy), copy).key());
+            return copy.stored() == copy.length() && DecryptingReader.isEncryptedPack(ref(target(copy), copy).key());
         } catch (ObjectStoreException _) {
             return false;
         }
     }
 
     /** Opens a range of the bytes that a metachunk takes in its pack. */
-    private interface Stored {
+    private interface StoredRangeOpener {
         RemoteBytes open(ByteRange range) throws ObjectStoreException;
     }
 
-    private RemoteBytes compressed(RemoteCopy copy, ByteRange range, Stored stored) throws ObjectStoreException {
+    private RemoteBytes openCompressed(RemoteCopy copy, ByteRange range, StoredRangeOpener stored) throws ObjectStoreException {
         if (range.length() == copy.length()) {
             RemoteBytes all = stored.open(new ByteRange(0, copy.stored()));
             try {
-                return new CompressedBytes(copy, range, CompressedBytes.table(copy, all), all, () -> forget(copy));
+                return new CompressedBytes(copy, range, CompressedBytes.readTable(copy, all), all, () -> invalidateTable(copy));
             } catch (ObjectStoreException e) {
                 all.close();
                 throw e;
             }
         }
-        BlockTable table = table(copy, stored);
+        BlockTable table = loadBlockTable(copy, stored);
         int first = (int) (range.offset() / Pack.BLOCK_BYTES);
         long begin = table.start(first);
         long end = table.start((int) ((range.end() + Pack.BLOCK_BYTES - 1) / Pack.BLOCK_BYTES));
         return new CompressedBytes(copy, range, table, stored.open(new ByteRange(begin, Math.max(0, end - begin))),
-                () -> forget(copy));
+                () -> invalidateTable(copy));
     }
 
-    private void forget(RemoteCopy copy) {
+    private void invalidateTable(RemoteCopy copy) {
         tables.invalidate(copy);
     }
 
     /** Returns a metachunk's block table, fetching it unless it is cached. */
-    private BlockTable table(RemoteCopy copy, Stored stored) throws ObjectStoreException {
-        int lengths = BlockTable.bytes(copy.length());
+    private BlockTable loadBlockTable(RemoteCopy copy, StoredRangeOpener stored) throws ObjectStoreException {
+        int lengths = BlockTable.tableBytes(copy.length());
         var own = new CompletableFuture<Optional<BlockTable>>();
         // The concurrent ranges of one metachunk wait for one request.
         var other = lengths > 0 ? tables.asMap().putIfAbsent(copy, own) : null;
@@ -221,7 +221,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
             return known.get();
         }
         try (RemoteBytes head = stored.open(new ByteRange(0, lengths))) {
-            BlockTable table = CompressedBytes.table(copy, head);
+            BlockTable table = CompressedBytes.readTable(copy, head);
             own.complete(Optional.of(table));
             return table;
         } finally {
@@ -233,11 +233,11 @@ public final class CloudRemoteChunks implements RemoteChunks {
 
     private ReadableTarget target(RemoteCopy copy) throws ObjectStoreException {
         ReadableTarget target = targets.find(copy.target()).orElseThrow(() -> new ObjectStoreException.Unavailable(
-                "the bytes are in target " + copy.target() + ", which this node does not have; add it", OPERATOR));
+                "the bytes are in target " + copy.target() + ", which this node does not have; add it", OPERATOR_RETRY_DELAY));
         if (!target.identity().is(copy.fingerprint())) {
             throw new ObjectStoreException.Unavailable("target " + copy.target()
                     + " now points to a different location than the one that holds this object; restore its previous settings",
-                    OPERATOR);
+                    OPERATOR_RETRY_DELAY);
         }
         return target;
     }
@@ -262,7 +262,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
     public Optional<Restoration> restore(RemoteCopy copy, int days, Speed speed) throws ObjectStoreException {
         Optional<ArchiveRestores> restores = target(copy).restores();
         return restores.isPresent()
-                ? restores.get().ask(copy, days, speed)
+                ? restores.get().requestRestore(copy, days, speed)
                 : RemoteChunks.super.restore(copy, days, speed);
     }
 
@@ -278,7 +278,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
     }
 
     /** Maps an unreachable target to an unavailable error, and a missing or changed object to damage. */
-    private static ObjectStoreException translated(RemoteCopy copy, CloudException e) {
+    private static ObjectStoreException translateException(RemoteCopy copy, CloudException e) {
         String where = "target " + copy.target() + ": ";
         return switch (e) {
             case CloudException.NotFound _,CloudException.PreconditionFailed _,CloudException.Corrupt _ ->
@@ -292,14 +292,14 @@ public final class CloudRemoteChunks implements RemoteChunks {
                 new ObjectStoreException.Unavailable(where + away.getMessage(), away.retryAfter(), away)
                         .inTarget(copy.target());
             case CloudException.AccessDenied _,CloudException.Refused _,CloudException.OutcomeUnknown _ ->
-                new ObjectStoreException.Unavailable(where + e.getMessage(), OPERATOR, e).inTarget(copy.target());
+                new ObjectStoreException.Unavailable(where + e.getMessage(), OPERATOR_RETRY_DELAY, e).inTarget(copy.target());
         };
     }
 
     /** Reads a range of a remote object, and resumes a few times if the connection breaks. */
     private static final class ResumingBytes implements RemoteBytes {
         /** A connection may break once in a while; a target that breaks each of them is out of reach. */
-        private static final int RESUMES = 2;
+        private static final int MAX_RESUMES = 2;
 
         private final DecryptingReader reader;
         private final RemoteCopy copy;
@@ -337,25 +337,25 @@ public final class CloudRemoteChunks implements RemoteChunks {
                     return read;
                 } catch (CloudException.Unavailable e) {
                     close();
-                    if (++resumes > RESUMES) {
-                        throw translated(copy, e);
+                    if (++resumes > MAX_RESUMES) {
+                        throw translateException(copy, e);
                     }
                 } catch (CloudException e) {
-                    throw translated(copy, e);
+                    throw translateException(copy, e);
                 }
             }
             return -1;
         }
 
         @Override
-        public boolean again(long bytes) throws ObjectStoreException {
+        public boolean retryFromMirror(long bytes) throws ObjectStoreException {
             CloudContent open = content;
             try {
                 boolean other = open != null && open.again(bytes);
                 position -= other ? bytes : 0;
                 return other;
             } catch (CloudException e) {
-                throw translated(copy, e);
+                throw translateException(copy, e);
             }
         }
 
@@ -366,7 +366,7 @@ public final class CloudRemoteChunks implements RemoteChunks {
                 content = opened;
                 return opened;
             } catch (CloudException e) {
-                throw translated(copy, e);
+                throw translateException(copy, e);
             }
         }
 

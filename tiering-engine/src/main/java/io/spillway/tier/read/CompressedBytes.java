@@ -16,20 +16,20 @@ final class CompressedBytes implements RemoteBytes {
     private final RemoteCopy copy;
     private final BlockTable table;
     private final RemoteBytes stored;
-    private final Runnable doubt;
+    private final Runnable onDamage;
     private final BlockDecompressor decompressor = new BlockDecompressor();
     private final long end;
     private long position;
     /** The part of the last block that did not fit the caller's buffer. */
-    private ByteBuffer rest = ByteBuffer.allocate(0);
+    private ByteBuffer leftover = ByteBuffer.allocate(0);
 
     /**
      * Reads from the blocks that the range touches.
      *
-     * @param doubt run when a block is damaged: it may be the table that is wrong, which has no checksum
+     * @param onDamage run when a block is damaged: it may be the table that is wrong, which has no checksum
      */
-    CompressedBytes(RemoteCopy copy, ByteRange range, BlockTable table, RemoteBytes stored, Runnable doubt) {
-        this.doubt = doubt;
+    CompressedBytes(RemoteCopy copy, ByteRange range, BlockTable table, RemoteBytes stored, Runnable onDamage) {
+        this.onDamage = onDamage;
         this.copy = copy;
         this.table = table;
         this.stored = stored;
@@ -38,8 +38,8 @@ final class CompressedBytes implements RemoteBytes {
     }
 
     /** Reads the block table at the start of a stored metachunk. */
-    static BlockTable table(RemoteCopy copy, RemoteBytes stored) throws ObjectStoreException {
-        byte[] lengths = new byte[BlockTable.bytes(copy.length())];
+    static BlockTable readTable(RemoteCopy copy, RemoteBytes stored) throws ObjectStoreException {
+        byte[] lengths = new byte[BlockTable.tableBytes(copy.length())];
         while (true) {
             fill(stored, ByteBuffer.wrap(lengths));
             try {
@@ -56,7 +56,7 @@ final class CompressedBytes implements RemoteBytes {
             return -1;
         }
         int before = target.position();
-        if (!rest.hasRemaining()) {
+        if (!leftover.hasRemaining()) {
             int block = (int) (position / Pack.BLOCK_BYTES);
             int from = (int) (position % Pack.BLOCK_BYTES);
             int length = table.length(block);
@@ -64,34 +64,34 @@ final class CompressedBytes implements RemoteBytes {
             if (wanted == length && target.remaining() >= length) {
                 decompress(block, target);
             } else {
-                rest = rest.capacity() < length ? ByteBuffer.allocate(length) : rest.clear();
-                decompress(block, rest);
-                rest.limit(from + wanted).position(from);
+                leftover = leftover.capacity() < length ? ByteBuffer.allocate(length) : leftover.clear();
+                decompress(block, leftover);
+                leftover.limit(from + wanted).position(from);
             }
         }
-        int given = Math.min(rest.remaining(), target.remaining());
-        target.put(target.position(), rest, rest.position(), given).position(target.position() + given);
-        rest.position(rest.position() + given);
+        int given = Math.min(leftover.remaining(), target.remaining());
+        target.put(target.position(), leftover, leftover.position(), given).position(target.position() + given);
+        leftover.position(leftover.position() + given);
         position += target.position() - before;
         return target.position() - before;
     }
 
     /** Rewinds to reread the blocks of these bytes from another mirror. */
     @Override
-    public boolean again(long bytes) throws ObjectStoreException {
-        doubt.run();
+    public boolean retryFromMirror(long bytes) throws ObjectStoreException {
+        onDamage.run();
         long back = position - bytes;
         int behind = (int) ((position + Pack.BLOCK_BYTES - 1) / Pack.BLOCK_BYTES);
-        if (!stored.again(table.start(behind) - table.start((int) (back / Pack.BLOCK_BYTES)))) {
+        if (!stored.retryFromMirror(table.start(behind) - table.start((int) (back / Pack.BLOCK_BYTES)))) {
             return false;
         }
         position = back;
-        rest = ByteBuffer.allocate(0);
+        leftover = ByteBuffer.allocate(0);
         return true;
     }
 
     private void decompress(int block, ByteBuffer into) throws ObjectStoreException {
-        int bytes = table.stored(block);
+        int bytes = table.storedLength(block);
         int length = table.length(block);
         if (bytes == length) {
             int limit = into.limit();
@@ -100,12 +100,12 @@ final class CompressedBytes implements RemoteBytes {
             return;
         }
         while (true) {
-            fill(stored, ByteBuffer.wrap(decompressor.frame(bytes), 0, bytes));
+            fill(stored, ByteBuffer.wrap(decompressor.frameBuffer(bytes), 0, bytes));
             try {
                 decompressor.decompress(bytes, length, into);
                 return;
             } catch (MalformedPackException e) {
-                doubt.run();
+                onDamage.run();
                 requireOther(copy, stored, bytes, e);
             }
         }
@@ -122,7 +122,7 @@ final class CompressedBytes implements RemoteBytes {
     /** Rewinds over damaged bytes to read another mirror, or throws if there is none. */
     private static void requireOther(RemoteCopy copy, RemoteBytes stored, long bytes, MalformedPackException e)
             throws ObjectStoreException {
-        if (!stored.again(bytes)) {
+        if (!stored.retryFromMirror(bytes)) {
             throw new ObjectStoreException.Damaged(
                     "target " + copy.target() + ": object " + copy.key() + " is damaged: " + e.getMessage(), e)
                     .inTarget(copy.target());

@@ -73,19 +73,19 @@ public record RecallJob(String id, RecallSelection selection, Instant stays, Spe
     }
 
     @Override
-    public RecallJob in(JobState next, Optional<String> why) {
+    public RecallJob withState(JobState next, Optional<String> why) {
         return new RecallJob(id, selection, stays, speed, begun, next, found, staying, left, why, cursor);
     }
 
-    RecallJob found(Map<String, Amount> amounts, long here) {
+    RecallJob withFound(Map<String, Amount> amounts, long here) {
         return new RecallJob(id, selection, stays, speed, begun, state, amounts, here, left, problem, cursor);
     }
 
-    RecallJob left(long objects) {
+    RecallJob withRemaining(long objects) {
         return new RecallJob(id, selection, stays, speed, begun, state, found, staying, objects, problem, cursor);
     }
 
-    RecallJob at(Cursor next) {
+    RecallJob withCursor(Cursor next) {
         return new RecallJob(id, selection, stays, speed, begun, state, found, staying, left, problem, next);
     }
 }

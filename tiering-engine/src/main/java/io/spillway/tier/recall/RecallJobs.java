@@ -30,7 +30,7 @@ import io.spillway.line.pace.Ticker;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.recall.RecallJob.Amount;
 import io.spillway.tier.recall.RecallJob.Cursor;
-import io.spillway.tier.recall.RecallWalk.Found;
+import io.spillway.tier.recall.RecallWalk.TieredObject;
 import io.spillway.tier.recall.RecallWalk.Page;
 import io.spillway.tier.recall.RecallWalk.Position;
 import org.slf4j.Logger;
@@ -41,15 +41,15 @@ import org.slf4j.LoggerFactory;
  * none remains. Recalls in progress finish during a pause.
  */
 public final class RecallJobs extends JobRunner<RecallJob> {
-    private static final int HISTORY = 50;
+    private static final int MAX_FINISHED_JOBS = 50;
     /** An object that is still remote after this many passes needs an operator. */
-    private static final int ROUNDS = 3;
+    private static final int MAX_PASSES = 3;
     /** A scan after each page would cut packs into several requests, and reread all running recalls. */
     private static final int OBJECTS_PER_SCAN = 8192;
-    private static final Duration SHORTEST_REST = Duration.ofMillis(50);
-    private static final Duration LONGEST_REST = Duration.ofMinutes(1);
+    private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(50);
+    private static final Duration MAX_POLL_INTERVAL = Duration.ofMinutes(1);
     /** Counting the open recalls takes at most a twentieth of the time. */
-    private static final int RESTS = 20;
+    private static final int PAUSE_FACTOR = 20;
     private static final Logger LOG = LoggerFactory.getLogger(RecallJobs.class);
 
     private final RecallWalk walk;
@@ -67,7 +67,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     public RecallJobs(RecallWalk walk, RequestedRecalls recalls, Function<String, PackLimits> packs,
             Function<String, Optional<String>> outage, FormatLevels levels, Host host,
             RandomGenerator random) {
-        super("recall", RecallJobText.ROWS, HISTORY, host);
+        super("recall", RecallJobCodec.ROWS, MAX_FINISHED_JOBS, host);
         this.walk = walk;
         this.recalls = recalls;
         this.packs = packs;
@@ -86,7 +86,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
                     held.add(job.id());
                 }
             }
-            recalls.hold(held);
+            recalls.setPausedJobs(held);
         } catch (RuntimeException e) {
             // A damaged row must not block other moves. The directory reports it.
             LOG.warn("stored recall jobs cannot be read, and are delayed: {}", e.toString());
@@ -94,7 +94,7 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     }
 
     /** Wakes the jobs to recount, so that each ends promptly after its last object. */
-    public void batchEnded() {
+    public void onBatchEnded() {
         batchesEnded.incrementAndGet();
     }
 
@@ -102,16 +102,16 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     public RecallJob plan(RecallSelection selection, Instant stays, Speed speed)
             throws ObjectStoreException, JobRefusedException {
         Instant now = host().clock().instant();
-        return add(new RecallJob(HexId.inOrderOfTime(now.toEpochMilli(), random), selection, stays, speed, now,
-                JobState.PLANNING, Map.of(), 0, 0, Optional.empty(), Cursor.startOf(0)), MAX_OPEN);
+        return add(new RecallJob(HexId.timeOrdered(now.toEpochMilli(), random), selection, stays, speed, now,
+                JobState.PLANNING, Map.of(), 0, 0, Optional.empty(), Cursor.startOf(0)), MAX_OPEN_JOBS);
     }
 
     /** A job that has started must give up its moves before it is cancelled. */
     @Override
-    public Optional<JobState> outcome(RecallJob job, JobAction action) {
+    public Optional<JobState> stateAfter(RecallJob job, JobAction action) {
         return action == JobAction.CANCEL && (job.state() == JobState.RUNNING || job.state() == JobState.PAUSED)
                 ? Optional.of(JobState.CANCELLING)
-                : super.outcome(job, action);
+                : super.stateAfter(job, action);
     }
 
     @Override
@@ -121,12 +121,12 @@ public final class RecallJobs extends JobRunner<RecallJob> {
         RecallJob changed = super.control(id, action);
         holdPaused();
         // Objects have arrived since the last checkpoint.
-        return changed.left() == left ? changed : update(id, job -> job.left(left));
+        return changed.left() == left ? changed : update(id, job -> job.withRemaining(left));
     }
 
     /** Cancels a job, and forgets it if it is a mere plan or has found nothing, so that dry runs do not fill the history. */
     public synchronized RecallJob withdraw(String id) throws ObjectStoreException, JobRefusedException {
-        RecallJob job = stored(id);
+        RecallJob job = loadJob(id);
         RecallJob last = job.state() == JobState.DONE && job.isEmpty() ? job : control(id, JobAction.CANCEL);
         if (last.state().isOver()) {
             remove(id);
@@ -142,76 +142,76 @@ public final class RecallJobs extends JobRunner<RecallJob> {
     }
 
     @Override
-    protected PeriodicTask.Work steps(JobRun<RecallJob> run) {
+    protected PeriodicTask.Work createStep(JobRun<RecallJob> run) {
         Ticker ticker = host().ticker();
         AtomicLong changed = new AtomicLong(ticker.nanos());
         return () -> {
             long begun = ticker.nanos();
             long batches = batchesEnded.get();
             RecallJob job = run.job();
-            boolean goesOn = switch (run.state()) {
-                case PLANNING -> count(run, job);
-                case CANCELLING -> recalls.giveUp(job) == 0 && advance(run, job.in(JobState.CANCELLED));
-                default -> job.cursor().at().isPresent() ? ask(run, job) : look(run, job);
+            boolean madeProgress = switch (run.state()) {
+                case PLANNING -> countNextPage(run, job);
+                case CANCELLING -> recalls.abandonOpenIntents(job) == 0 && advance(run, job.withState(JobState.CANCELLED));
+                default -> job.cursor().at().isPresent() ? requestNextPage(run, job) : checkCompletion(run, job);
             };
             if (!run.job().equals(job)) {
                 changed.set(begun);
             }
-            if (!goesOn) {
-                run.continues(true);
+            if (!madeProgress) {
+                run.clearWait(true);
                 run.throttle()
-                        .sleep(SHORTEST_REST.plus(ticker.since(begun).multipliedBy((long) RESTS * runs().size())));
+                        .sleep(MIN_POLL_INTERVAL.plus(ticker.since(begun).multipliedBy((long) PAUSE_FACTOR * runs().size())));
                 // A job may wait for an archive for days. Its count is late by an eighth of that wait at most.
-                run.throttle().rest(Collections.min(List.of(ticker.since(changed.get()).dividedBy(8), LONGEST_REST)),
+                run.throttle().pauseUntil(Collections.min(List.of(ticker.since(changed.get()).dividedBy(8), MAX_POLL_INTERVAL)),
                         () -> batchesEnded.get() != batches);
             }
         };
     }
 
-    private boolean count(JobRun<RecallJob> run, RecallJob job) throws ObjectStoreException {
+    private boolean countNextPage(JobRun<RecallJob> run, RecallJob job) throws ObjectStoreException {
         Page page = walk.next(job, job.cursor().at().orElse(Position.START));
         Map<String, Amount> found = new HashMap<>(job.found());
-        for (Found object : page.wanted().stream().flatMap(entry -> entry.getValue().stream()).toList()) {
+        for (TieredObject object : page.objectsByBucket().stream().flatMap(entry -> entry.getValue().stream()).toList()) {
             long length = object.generation().length();
             found.merge(object.target(), object.object().local() && levels.current().isAtLeast(FormatLevel.V25)
                     ? new Amount(1, length, 0, 1, length)
-                    : new Amount(1, length, share(length, packs.apply(object.target()))),
+                    : new Amount(1, length, packFraction(length, packs.apply(object.target()))),
                     Amount::plus);
         }
         // While the job counts, its cursor adds up the objects that cannot be read.
         long unreadable = job.cursor().asked() + page.unreadable();
-        RecallJob counted = job.found(found, job.staying() + page.staying().size());
+        RecallJob counted = job.withFound(found, job.staying() + page.staying().size());
         if (page.next().isPresent()) {
             // Planning progress is not saved, so a restart counts again.
-            run.report(_ -> counted.at(new Cursor(page.next(), 0, unreadable)));
+            run.report(_ -> counted.withCursor(new Cursor(page.next(), 0, unreadable)));
             return true;
         }
-        return advance(run, counted.left(counted.objects()).at(Cursor.startOf(0))
-                .in(counted.isEmpty() && unreadable == 0 ? JobState.DONE : JobState.READY));
+        return advance(run, counted.withRemaining(counted.objects()).withCursor(Cursor.startOf(0))
+                .withState(counted.isEmpty() && unreadable == 0 ? JobState.DONE : JobState.READY));
     }
 
     /** Returns the fraction of a remote object that an object of this length occupies. */
-    private static double share(long length, PackLimits pack) {
+    private static double packFraction(long length, PackLimits pack) {
         return length >= pack.bytes() ? 1 : Math.max((double) length / pack.bytes(), 1.0 / pack.objects());
     }
 
-    private boolean ask(JobRun<RecallJob> run, RecallJob job) throws ObjectStoreException {
+    private boolean requestNextPage(JobRun<RecallJob> run, RecallJob job) throws ObjectStoreException {
         Cursor cursor = job.cursor();
         Page page = walk.next(job, cursor.at().orElseThrow());
         // Asking again would use up the rounds, and report objects as failed that are on their way.
-        for (Map.Entry<ContainerRef, List<Found>> wanted : page.wanted()) {
-            if (cursor.round() > 0 && recalls.anyComesForOthers(job, wanted.getKey(), wanted.getValue())) {
-                run.report(now -> now.left(cursor.asked() + wanted.getValue().size()));
+        for (Map.Entry<ContainerRef, List<TieredObject>> wanted : page.objectsByBucket()) {
+            if (cursor.round() > 0 && recalls.isAnyRecalledByOthers(job, wanted.getKey(), wanted.getValue())) {
+                run.report(now -> now.withRemaining(cursor.asked() + wanted.getValue().size()));
                 return false;
             }
         }
         if (!page.staying().isEmpty()) {
-            recalls.stay(job, page.container().orElseThrow(), page.staying());
+            recalls.applyStay(job, page.container().orElseThrow(), page.staying());
         }
         long coming = page.unreadable();
         long here = 0;
-        for (Map.Entry<ContainerRef, List<Found>> wanted : page.wanted()) {
-            long planned = recalls.ask(job, wanted.getKey(), wanted.getValue());
+        for (Map.Entry<ContainerRef, List<TieredObject>> wanted : page.objectsByBucket()) {
+            long planned = recalls.requestRecalls(job, wanted.getKey(), wanted.getValue());
             coming += planned;
             here += wanted.getValue().size() - planned;
         }
@@ -219,21 +219,21 @@ public final class RecallJobs extends JobRunner<RecallJob> {
                 || cursor.asked() % OBJECTS_PER_SCAN + coming >= OBJECTS_PER_SCAN) {
             recalls.wakeScheduler();
         }
-        return advance(run, job.left(Math.max(0, job.left() - here))
-                .at(new Cursor(page.next(), cursor.round(), cursor.asked() + coming)));
+        return advance(run, job.withRemaining(Math.max(0, job.left() - here))
+                .withCursor(new Cursor(page.next(), cursor.round(), cursor.asked() + coming)));
     }
 
-    private boolean look(JobRun<RecallJob> run, RecallJob job) throws ObjectStoreException {
-        long left = recalls.count(job);
+    private boolean checkCompletion(JobRun<RecallJob> run, RecallJob job) throws ObjectStoreException {
+        long left = recalls.countOpenIntents(job);
         long asked = job.cursor().asked();
         if (left > 0) {
-            run.report(now -> now.left(left));
+            run.report(now -> now.withRemaining(left));
             return false;
         }
-        if (asked > 0 && job.cursor().round() + 1 < ROUNDS) {
-            return advance(run, job.left(0).at(Cursor.startOf(job.cursor().round() + 1)));
+        if (asked > 0 && job.cursor().round() + 1 < MAX_PASSES) {
+            return advance(run, job.withRemaining(0).withCursor(Cursor.startOf(job.cursor().round() + 1)));
         }
-        return advance(run, job.left(asked).in(JobState.DONE, asked == 0
+        return advance(run, job.withRemaining(asked).withState(JobState.DONE, asked == 0
                 ? Optional.empty()
                 : Optional.of(Plural.count(asked, "object")
                         + " could not be brought back; spillway status and spillway object lost name them, and spillway object explain shows why")));

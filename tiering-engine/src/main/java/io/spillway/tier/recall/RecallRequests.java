@@ -28,7 +28,7 @@ import io.spillway.tier.evidence.Readability;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.move.VersionStore;
-import io.spillway.tier.proof.FormerCopies;
+import io.spillway.tier.proof.PreviousLocationCheck;
 import io.spillway.tier.run.IntentCounts;
 
 /** Handles a recall request according to the object's state: it plans a download, or undoes an unreleased move. */
@@ -37,7 +37,7 @@ public final class RecallRequests {
     private final Transitions transitions;
     private final IntentJournal journal;
     private final Readability readability;
-    private final FormerCopies formerCopies;
+    private final PreviousLocationCheck formerCopies;
     private final VersionStore versions;
     private final ArchiveRestores restores;
 
@@ -58,7 +58,7 @@ public final class RecallRequests {
     }
 
     public RecallRequests(Candidates candidates, Transitions transitions, IntentJournal journal,
-            Readability readability, FormerCopies formerCopies, VersionStore versions, ArchiveRestores restores) {
+            Readability readability, PreviousLocationCheck formerCopies, VersionStore versions, ArchiveRestores restores) {
         this.formerCopies = formerCopies;
         this.candidates = candidates;
         this.transitions = transitions;
@@ -90,13 +90,13 @@ public final class RecallRequests {
                 String target = object.target().get();
                 // The restore is requested before the plan, or the pipeline would request it at the default speed.
                 if (object.mayBeArchived() || archives.computeIfAbsent(target,
-                        name -> restores.hasArchiveClass(name) || restores.underWay(name) > 0)) {
+                        name -> restores.hasArchiveClass(name) || restores.runningCount(name) > 0)) {
                     requestRestore(container, version, speed);
                 }
                 remote.computeIfAbsent(target, _ -> new ArrayList<>()).add(version);
                 coming++;
             } else {
-                Answer answer = recall(container, candidates.exact(container, version.key(), version.version()), cause,
+                Answer answer = recall(container, candidates.findVersion(container, version.key(), version.version()), cause,
                         speed);
                 coming += answer == Answer.PLANNED || answer == Answer.BUSY ? 1 : 0;
             }
@@ -114,8 +114,8 @@ public final class RecallRequests {
         }
         if (candidate.get().intended()) {
             Optional<Intent> open = transitions.latest(container, candidate.get().generation());
-            if (open.filter(Intent::copies).isEmpty()) {
-                return open.isPresent() ? takeBack(open.get(), cause, speed) : Answer.BUSY;
+            if (open.filter(Intent::makesProtectionCopy).isEmpty()) {
+                return open.isPresent() ? undoMove(open.get(), cause, speed) : Answer.BUSY;
             }
         }
         if (candidate.get().local()) {
@@ -125,13 +125,13 @@ public final class RecallRequests {
             // Only a refetch replaces the chunks of a version that has a protecting copy.
             return candidate.get().target().isEmpty()
                     ? Answer.LOST
-                    : fetch(container, candidate.get().generation(), candidate.get().target().get(),
+                    : planRecall(container, candidate.get().generation(), candidate.get().target().get(),
                             new Cause.ByRequest(Cause.ByRequest.REFETCH, readability.packs().clock().instant()), speed);
         }
-        return fetch(container, candidate.get().generation(), candidate.get().target().get(), cause, speed);
+        return planRecall(container, candidate.get().generation(), candidate.get().target().get(), cause, speed);
     }
 
-    private Answer fetch(ContainerRef container, Generation version, String from, Cause cause, Speed speed)
+    private Answer planRecall(ContainerRef container, Generation version, String from, Cause cause, Speed speed)
             throws ObjectStoreException {
         if (journal.plan(container, version, cause, new Movement.Recall(from)).isEmpty()) {
             return Answer.BUSY;
@@ -147,27 +147,27 @@ public final class RecallRequests {
                     ? Optional.empty()
                     : versions.findArchivedCopy(bucket.get(), version, restores);
             if (copy.isPresent()) {
-                restores.hurry(copy.get(), speed);
+                restores.requestForRecall(copy.get(), speed);
             }
         } catch (ObjectStoreException _) {
             // The pipeline requests the restore again when it cannot read the object.
         }
     }
 
-    private Answer takeBack(Intent open, Cause cause, Speed speed) throws ObjectStoreException {
-        Answer answer = takeBack(open);
+    private Answer undoMove(Intent open, Cause cause, Speed speed) throws ObjectStoreException {
+        Answer answer = undoMove(open);
         // An undone move between targets leaves the object in its source target, so recall it from there.
         return answer == Answer.LOCAL && open.movement() instanceof Movement.Tier tier && tier.from().isPresent()
-                ? fetch(open.container(), open.generation(), tier.from().get(), cause, speed)
+                ? planRecall(open.container(), open.generation(), tier.from().get(), cause, speed)
                 : answer;
     }
 
-    private Answer takeBack(Intent open) throws ObjectStoreException {
+    private Answer undoMove(Intent open) throws ObjectStoreException {
         String reason = IntentCounts.RECALLED;
         return switch (open.state()) {
             // Verify the source bytes first, because they will be the only ones left.
             case Committed committed ->
-                isWholeWhereItWas(open, committed)
+                isSourceIntact(open, committed)
                         ? outcome(journal.advance(Step.REVOKE, open, committed.revoke(reason)))
                         : Answer.BUSY;
             case TransitionState.Fetching _,TransitionState.Fetched _ -> Answer.PLANNED;
@@ -177,10 +177,10 @@ public final class RecallRequests {
         };
     }
 
-    private boolean isWholeWhereItWas(Intent open, Committed committed) throws ObjectStoreException {
+    private boolean isSourceIntact(Intent open, Committed committed) throws ObjectStoreException {
         return committed.former().isPresent()
-                ? formerCopies.stands(open.container(), committed.former().get())
-                : readability.chunks().holds(open.container(), open.generation());
+                ? formerCopies.isIntact(open.container(), committed.former().get())
+                : readability.chunks().isIntact(open.container(), open.generation());
     }
 
     private static Answer outcome(Advance advance) {

@@ -57,29 +57,29 @@ public record RecallSelection(NamespaceName namespace, Optional<ContainerEntry> 
     }
 
     /** Returns whether the selection depends on an object's move history. */
-    boolean asksForMoves() {
+    boolean filtersByMove() {
         return policy.isPresent() || since.isPresent() || before.isPresent();
     }
 
     /** Returns whether the intent is a committed or released move that matches the selection. */
-    boolean isMoved(Intent intent) {
+    boolean matchesMove(Intent intent) {
         boolean there = intent.movement() instanceof Movement.Tier
                 && (intent.state() instanceof TransitionState.Committed
                         || intent.state() instanceof TransitionState.Released);
         return there && intent.generation().key().value().startsWith(prefix)
-                && (policy.isEmpty() || isOfRule(intent.cause()))
+                && (policy.isEmpty() || matchesRule(intent.cause()))
                 && since.map(instant -> !intent.planned().isBefore(instant)).orElse(true)
                 && before.map(intent.planned()::isBefore).orElse(true);
     }
 
     /** Whether an object has all the tags. A key may hold an equals sign too, so the pairs are compared whole. */
-    boolean isTagged(Tags object) {
+    boolean matchesTags(Tags object) {
         return tags.stream().allMatch(tag -> object.pairs().containsKey(tag)
                 || object.pairs().entrySet().stream()
                         .anyMatch(pair -> tag.equals(pair.getKey() + "=" + pair.getValue())));
     }
 
-    private boolean isOfRule(Cause cause) {
+    private boolean matchesRule(Cause cause) {
         return cause instanceof Cause.ByRule by && policy.equals(Optional.of(by.policy()))
                 && by.policyVersion() > rollbackTo.orElse(Long.MIN_VALUE)
                 && (rule.isEmpty() || rule.get().equals(by.rule()) || by.rule().startsWith(rule.get() + TIMELINE_STEP));

@@ -38,9 +38,9 @@ import io.spillway.tier.run.PolicyVersions;
 
 /** Finds the objects of a selection that are in a target: by their keys, or by the moves that brought them there. */
 public final class RecallWalk {
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
     private static final int TIME_DIGITS = 12;
-    private static final int DIGITS = 32;
+    private static final int ID_DIGITS = 32;
 
     private final Candidates candidates;
     private final Transitions transitions;
@@ -56,7 +56,7 @@ public final class RecallWalk {
     }
 
     /** An object, and the target that holds it or to which the selected move took it. */
-    record Found(Candidate object, String target) {
+    record TieredObject(Candidate object, String target) {
         Generation generation() {
             return object.generation();
         }
@@ -82,15 +82,15 @@ public final class RecallWalk {
      * @param segments the tiered segments of its large objects that the selection does not find itself, by bucket
      * @param unreadable objects that no recall can make readable
      */
-    record Page(Optional<ContainerRef> container, List<Found> objects, List<Generation> staying,
+    record Page(Optional<ContainerRef> container, List<TieredObject> objects, List<Generation> staying,
             Optional<Position> next,
-            Map<ContainerRef, List<Found>> segments, long unreadable) {
-        Page(Optional<ContainerRef> container, List<Found> objects, List<Generation> staying, Optional<Position> next) {
+            Map<ContainerRef, List<TieredObject>> segments, long unreadable) {
+        Page(Optional<ContainerRef> container, List<TieredObject> objects, List<Generation> staying, Optional<Position> next) {
             this(container, objects, staying, next, Map.of(), 0);
         }
 
         /** The objects and the segments, by bucket. */
-        List<Map.Entry<ContainerRef, List<Found>>> wanted() {
+        List<Map.Entry<ContainerRef, List<TieredObject>>> objectsByBucket() {
             return Stream.concat(container.map(bucket -> Map.entry(bucket, objects)).stream(),
                     segments.entrySet().stream()).filter(entry -> !entry.getValue().isEmpty()).toList();
         }
@@ -104,24 +104,24 @@ public final class RecallWalk {
         }
         ContainerRef container = entry.get().ref();
         String bucket = entry.get().name().value();
-        if (selection.asksForMoves()) {
-            List<Intent> page = transitions.all(container, after(selection, from), PAGE);
-            List<Found> moved = new ArrayList<>();
+        if (selection.filtersByMove()) {
+            List<Intent> page = transitions.listIntents(container, after(selection, from), PAGE_SIZE);
+            List<TieredObject> moved = new ArrayList<>();
             Optional<Policy.PolicyVersion> earlier = selection.rollbackTo()
                     .flatMap(number -> policies.version(selection.policy().orElseThrow(), number))
                     .filter(version -> GovernedContainers.governs(version, entry.get()));
             var folders = new FolderFacts(candidates, entry.get(),
                     earlier.stream().map(Policy.PolicyVersion::policy).toArray(Policy[]::new));
             for (Intent intent : page) {
-                if (selection.isMoved(intent)) {
+                if (selection.matchesMove(intent)) {
                     // Look up the object, because an intent does not record its changeable tags and stay.
                     Optional<Candidate> object = candidates
-                            .exact(container, intent.generation().key(), intent.generation().version())
-                            .filter(found -> selection.isTagged(found.tags()));
+                            .findVersion(container, intent.generation().key(), intent.generation().version())
+                            .filter(found -> selection.matchesTags(found.tags()));
                     if (object.isPresent() && !KeptVersions.isSetAside(candidates, container, object.get().generation())
                             && (earlier.isEmpty()
                                     || keepsLocal(earlier.get(), intent, folders.of(object.get()), job.begun()))) {
-                        moved.add(found(intent, object.get()));
+                        moved.add(toTieredObject(intent, object.get()));
                     }
                 }
             }
@@ -133,7 +133,7 @@ public final class RecallWalk {
             List<Candidate> page = new KeptVersions("v" + from.within()).page(candidates, container);
             List<Candidate> visible = new ArrayList<>();
             for (Candidate version : page) {
-                if (isMeant(selection, version)
+                if (isSelected(selection, version)
                         && !KeptVersions.isSetAside(candidates, container, version.generation())) {
                     visible.add(version);
                 }
@@ -144,7 +144,7 @@ public final class RecallWalk {
         }
         var filter = new CandidateFilter.Matching(new Predicate.KeyStartsWith(selection.prefix()), Instant.EPOCH);
         List<Candidate> page = candidates.page(container, filter,
-                Optional.of(from.within()).filter(key -> !key.isEmpty()).map(ObjectKey::new), PAGE);
+                Optional.of(from.within()).filter(key -> !key.isEmpty()).map(ObjectKey::new), PAGE_SIZE);
         return page(job, entry.get(), page,
                 Optional.of(page.isEmpty()
                         ? new Position(bucket, container.value(), VersionId.NULL.value(), true)
@@ -154,19 +154,19 @@ public final class RecallWalk {
     private Page page(RecallJob job, ContainerEntry bucket, List<Candidate> versions, Optional<Position> next)
             throws ObjectStoreException {
         RecallSelection selection = job.selection();
-        List<Candidate> meant = versions.stream().filter(version -> isMeant(selection, version)).toList();
+        List<Candidate> selected = versions.stream().filter(version -> isSelected(selection, version)).toList();
         Set<VersionId> unreadable = new HashSet<>(readability.localFaults(bucket.ref(),
-                meant.stream().filter(version -> version.target().isEmpty()).toList()).keySet());
-        Map<ContainerRef, List<Found>> segments = new HashMap<>();
+                selected.stream().filter(version -> version.target().isEmpty()).toList()).keySet());
+        Map<ContainerRef, List<TieredObject>> segments = new HashMap<>();
         Set<Generation> seen = new HashSet<>();
-        for (Candidate version : meant.stream().filter(Candidate::mayBeManifest).toList()) {
+        for (Candidate version : selected.stream().filter(Candidate::mayBeManifest).toList()) {
             try {
                 Segments.Content content = readability.segments().content(bucket, version.generation());
                 content.objects().forEach((home, objects) -> objects.stream()
                         .filter(object -> object.tieredTo().isPresent() && seen.add(object.generation()))
-                        .filter(object -> !(selection.bucket().orElse(home).equals(home) && isMeant(selection, object)))
+                        .filter(object -> !(selection.bucket().orElse(home).equals(home) && isSelected(selection, object)))
                         .forEach(object -> segments.computeIfAbsent(home.ref(), _ -> new ArrayList<>())
-                                .add(found(object))));
+                                .add(toTieredObject(object))));
                 if (!content.missing().isEmpty()) {
                     unreadable.add(version.generation().version());
                 }
@@ -181,32 +181,32 @@ public final class RecallWalk {
             }
         }
         return new Page(Optional.of(bucket.ref()),
-                meant.stream().filter(object -> object.tieredTo().isPresent()).map(RecallWalk::found).toList(),
-                staying(job, versions), next, segments, unreadable.size());
+                selected.stream().filter(object -> object.tieredTo().isPresent()).map(RecallWalk::toTieredObject).toList(),
+                versionsNeedingNewStay(job, versions), next, segments, unreadable.size());
     }
 
     private boolean keepsLocal(Policy.PolicyVersion version, Intent move, Facts facts, Instant now)
             throws ObjectStoreException {
-        Facts.Place place = candidates.place(move.container(), move.generation().key(), move.generation().version())
+        Facts.Place place = candidates.versionPosition(move.container(), move.generation().key(), move.generation().version())
                 .orElse(Facts.Place.CURRENT);
         return Evaluator.evaluate(version, facts.withPlace(place), now).action()
                 .filter(then -> then instanceof Rule.Action.Tier || then instanceof Rule.Action.Expire).isEmpty();
     }
 
-    private static Found found(Candidate object) {
-        return new Found(object, object.target().orElseThrow());
+    private static TieredObject toTieredObject(Candidate object) {
+        return new TieredObject(object, object.target().orElseThrow());
     }
 
-    private static List<Generation> staying(RecallJob job, List<Candidate> page) {
+    private static List<Generation> versionsNeedingNewStay(RecallJob job, List<Candidate> page) {
         return page.stream()
                 .filter(object -> job.selection().staying() && object.tieredTo().isEmpty()
-                        && isMeant(job.selection(), object) && object.stays()
+                        && isSelected(job.selection(), object) && object.stays()
                                 .filter(until -> until.isAfter(job.begun()) && !until.equals(job.stays())).isPresent())
                 .map(Candidate::generation).toList();
     }
 
-    private static boolean isMeant(RecallSelection selection, Candidate object) {
-        return selection.isTagged(object.tags()) && object.generation().key().value().startsWith(selection.prefix());
+    private static boolean isSelected(RecallSelection selection, Candidate object) {
+        return selection.matchesTags(object.tags()) && object.generation().key().value().startsWith(selection.prefix());
     }
 
     /** The bucket that the walk is in, or the next one. */
@@ -240,10 +240,10 @@ public final class RecallWalk {
             return Optional.of(new IntentId(from.within()));
         }
         return selection.since().map(since -> "%012x".formatted(Math.max(1, since.toEpochMilli()) - 1))
-                .map(time -> new IntentId(time + "0".repeat(DIGITS - TIME_DIGITS)));
+                .map(time -> new IntentId(time + "0".repeat(ID_DIGITS - TIME_DIGITS)));
     }
 
-    private static Found found(Intent move, Candidate object) {
-        return new Found(object, ((Movement.Tier) move.movement()).target());
+    private static TieredObject toTieredObject(Intent move, Candidate object) {
+        return new TieredObject(object, ((Movement.Tier) move.movement()).target());
     }
 }

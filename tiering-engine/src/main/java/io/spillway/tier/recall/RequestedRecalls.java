@@ -20,65 +20,65 @@ import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.move.RecallWriter;
-import io.spillway.tier.recall.RecallWalk.Found;
+import io.spillway.tier.recall.RecallWalk.TieredObject;
 import io.spillway.tier.run.PolicyGate;
 
 /** Plans, counts and cancels the intents of recall jobs. A job's ID is the request ID of its intents. */
 public final class RequestedRecalls {
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
 
     private final RecallRequests requests;
     private final Transitions transitions;
     private final IntentJournal journal;
     private final PolicyGate gate;
     private final InstantSource clock;
-    private final Runnable planned;
+    private final Runnable wake;
 
-    /** @param planned wakes the scheduler */
+    /** @param wake wakes the scheduler */
     public RequestedRecalls(RecallRequests requests, Transitions transitions, IntentJournal journal, PolicyGate gate,
-            InstantSource clock, Runnable planned) {
+            InstantSource clock, Runnable wake) {
         this.requests = requests;
         this.transitions = transitions;
         this.journal = journal;
         this.gate = gate;
         this.clock = clock;
-        this.planned = planned;
+        this.wake = wake;
     }
 
     /** Sets the jobs whose recalls must not start. */
-    void hold(Set<String> jobs) {
-        if (gate.hold(jobs)) {
-            planned.run();
+    void setPausedJobs(Set<String> jobs) {
+        if (gate.setPausedRequests(jobs)) {
+            wake.run();
         }
     }
 
     /** Requests the recall of one bucket's objects, and returns how many are not yet local. */
-    long ask(RecallJob job, ContainerRef container, List<Found> objects) throws ObjectStoreException {
+    long requestRecalls(RecallJob job, ContainerRef container, List<TieredObject> objects) throws ObjectStoreException {
         // Set the stay first, or a policy run could move the object out again in between.
-        stay(job, container, objects.stream()
+        applyStay(job, container, objects.stream()
                 .filter(found -> job.selection().staying()
                         || found.object().stays().filter(job.stays()::isBefore).isEmpty())
-                .map(Found::generation).toList());
+                .map(TieredObject::generation).toList());
         Cause cause = new Cause.ByRequest(job.id(), clock.instant());
-        return requests.recall(container, objects.stream().map(Found::object).toList(), cause, job.speed());
+        return requests.recall(container, objects.stream().map(TieredObject::object).toList(), cause, job.speed());
     }
 
     /** Makes the scheduler start the planned recalls now, instead of in its next round. */
     void wakeScheduler() {
-        planned.run();
+        wake.run();
     }
 
-    void stay(RecallJob job, ContainerRef container, List<Generation> versions) throws ObjectStoreException {
-        transitions.stay(container, versions, job.stays());
+    void applyStay(RecallJob job, ContainerRef container, List<Generation> versions) throws ObjectStoreException {
+        transitions.pinLocal(container, versions, job.stays());
     }
 
     /** Whether another request, which is not paused, is bringing any of these objects. */
-    boolean anyComesForOthers(RecallJob job, ContainerRef container, List<Found> objects) throws ObjectStoreException {
-        for (Found object : objects) {
+    boolean isAnyRecalledByOthers(RecallJob job, ContainerRef container, List<TieredObject> objects) throws ObjectStoreException {
+        for (TieredObject object : objects) {
             if (transitions.latest(container, object.generation())
                     .filter(intent -> intent.movement() instanceof Movement.Recall
-                            && intent.state() instanceof Abandonable && !isOf(job, intent)
-                            && gate.waits(intent).isEmpty())
+                            && intent.state() instanceof Abandonable && !belongsTo(job, intent)
+                            && gate.blockedUntil(intent).isEmpty())
                     .isPresent()) {
                 return true;
             }
@@ -86,33 +86,33 @@ public final class RequestedRecalls {
         return false;
     }
 
-    private static boolean isOf(RecallJob job, Intent intent) {
+    private static boolean belongsTo(RecallJob job, Intent intent) {
         return intent.cause() instanceof Cause.ByRequest(String id, var _) && id.equals(job.id());
     }
 
     /** Counts the job's open recalls. It reads their cohorts, since thousands of intents share one. */
-    long count(RecallJob job) throws ObjectStoreException {
+    long countOpenIntents(RecallJob job) throws ObjectStoreException {
         return sumOverBuckets(job, bucket -> {
             long open = 0;
-            List<Cohort> page = transitions.openCohorts(bucket, 0, PAGE);
+            List<Cohort> page = transitions.openCohorts(bucket, 0, PAGE_SIZE);
             while (!page.isEmpty()) {
-                open += page.stream().filter(cohort -> cohort.course().cause().names(job.id())
+                open += page.stream().filter(cohort -> cohort.course().cause().isRequest(job.id())
                         && cohort.course().state() instanceof TransitionState.Open).mapToLong(Cohort::intents).sum();
-                page = transitions.openCohorts(bucket, page.getLast().number(), PAGE);
+                page = transitions.openCohorts(bucket, page.getLast().number(), PAGE_SIZE);
             }
             return open;
         });
     }
 
     /** Abandons the job's open intents, and returns how many there were. */
-    long giveUp(RecallJob job) throws ObjectStoreException {
-        return sumOverBuckets(job, bucket -> each(job, bucket, intent -> {
+    long abandonOpenIntents(RecallJob job) throws ObjectStoreException {
+        return sumOverBuckets(job, bucket -> forEachOpenIntent(job, bucket, intent -> {
             if (intent.state() instanceof Abandonable state
                     && journal.advance(Step.ABANDON, intent,
                             state.abandon(RecallWriter.CANCELLED)) instanceof Transitions.Advance.Advanced
                     && job.stays().equals(Transitions.FOREVER)) {
                 // End the permanent stay, or no rule could ever move or delete the still-tiered object.
-                transitions.stay(intent.container(), List.of(intent.generation()), clock.instant());
+                transitions.pinLocal(intent.container(), List.of(intent.generation()), clock.instant());
             }
         }));
     }
@@ -122,42 +122,42 @@ public final class RequestedRecalls {
     }
 
     private interface Visitor {
-        void intent(Intent intent) throws ObjectStoreException;
+        void visit(Intent intent) throws ObjectStoreException;
     }
 
     private long sumOverBuckets(RecallJob job, BucketCounter counter) throws ObjectStoreException {
         Optional<ContainerRef> selected = job.selection().bucket().map(ContainerEntry::ref);
-        long met = selected.isPresent() ? counter.countIn(selected.get()) : 0;
-        List<ContainerRef> page = transitions.containersWithOpenIntents(Optional.empty(), PAGE);
+        long count = selected.isPresent() ? counter.countIn(selected.get()) : 0;
+        List<ContainerRef> page = transitions.containersWithOpenIntents(Optional.empty(), PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerRef container : page) {
                 // Segments may be in any bucket. The job's next round finds those that are passed over here.
                 try {
-                    met += selected.equals(Optional.of(container)) ? 0 : counter.countIn(container);
+                    count += selected.equals(Optional.of(container)) ? 0 : counter.countIn(container);
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                     if (selected.isEmpty()) {
                         throw e;
                     }
                 }
             }
-            page = transitions.containersWithOpenIntents(Optional.of(page.getLast()), PAGE);
+            page = transitions.containersWithOpenIntents(Optional.of(page.getLast()), PAGE_SIZE);
         }
-        return met;
+        return count;
     }
 
-    private long each(RecallJob job, ContainerRef container, Visitor visitor) throws ObjectStoreException {
-        long met = 0;
-        List<Intent> page = transitions.open(container, Optional.empty(), PAGE);
+    private long forEachOpenIntent(RecallJob job, ContainerRef container, Visitor visitor) throws ObjectStoreException {
+        long count = 0;
+        List<Intent> page = transitions.openIntents(container, Optional.empty(), PAGE_SIZE);
         while (!page.isEmpty()) {
             for (Intent intent : page) {
-                if (isOf(job, intent)) {
-                    visitor.intent(intent);
-                    met++;
+                if (belongsTo(job, intent)) {
+                    visitor.visit(intent);
+                    count++;
                 }
             }
             Optional<IntentId> after = Optional.of(page.getLast().id());
-            page = transitions.open(container, after, PAGE);
+            page = transitions.openIntents(container, after, PAGE_SIZE);
         }
-        return met;
+        return count;
     }
 }

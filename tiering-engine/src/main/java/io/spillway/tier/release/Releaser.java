@@ -30,8 +30,8 @@ import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
-import io.spillway.tier.proof.FormerCopies;
-import io.spillway.tier.proof.Proofs;
+import io.spillway.tier.proof.PreviousLocationCheck;
+import io.spillway.tier.proof.RemoteVerifier;
 import io.spillway.tier.retention.RetentionKeeper;
 import io.spillway.tier.run.PolicyGate;
 import io.spillway.tier.target.Target;
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 /** Releases a batch of committed moves of one container and target, after one shared metadata backup. */
 public final class Releaser {
     /** A folder target rereads each object to verify it, so more concurrency would not help. */
-    private static final int AT_ONCE = 16;
+    private static final int MAX_CONCURRENT_FOLDER_RELEASES = 16;
     private static final Logger LOG = LoggerFactory.getLogger(Releaser.class);
 
     private final IntentJournal journal;
@@ -52,14 +52,14 @@ public final class Releaser {
     private final PolicyGate gate;
     private final BackupMaker backups;
     private final LocalChunks chunks;
-    private final FormerCopies formerCopies;
+    private final PreviousLocationCheck formerCopies;
     private final RetentionKeeper retention;
     private final AlarmBook alarms;
     private final Clock clock;
     private final Failpoints failpoints;
 
     public Releaser(IntentJournal journal, Targets targets, TargetCircuitBreaker breaker, PolicyGate gate,
-            BackupMaker backups, LocalChunks chunks, FormerCopies formerCopies, RetentionKeeper retention,
+            BackupMaker backups, LocalChunks chunks, PreviousLocationCheck formerCopies, RetentionKeeper retention,
             AlarmBook alarms, Clock clock, Failpoints failpoints) {
         this.journal = journal;
         this.targets = targets;
@@ -78,9 +78,9 @@ public final class Releaser {
      * Releases as many of the intents as possible.
      *
      * @param due due, committed intents of one container and target
-     * @param goesOn called from any thread after each successful release
+     * @param heartbeat called from any thread after each successful release
      */
-    public ReleaseCount release(ContainerRef container, String targetName, List<Intent> due, Runnable goesOn) {
+    public ReleaseCount release(ContainerRef container, String targetName, List<Intent> due, Runnable heartbeat) {
         var waiting = new ReleaseCount(0, 0, due.size(), 0);
         Optional<Target> target = targets.find(targetName).filter(breaker::admits);
         if (target.isEmpty()) {
@@ -88,19 +88,19 @@ public final class Releaser {
         }
         try {
             // Never leave our only copy in a target that another cluster has taken over.
-            target.get().ownership().prove();
+            target.get().ownership().verify();
             Optional<Backup> backup = backups.backUp(container, target.get(), due,
                     retention.backupWeight(container, target.get()));
             if (backup.isPresent()) {
-                retention.protect(container, target.get(), packs(due));
+                retention.lockBeforeRelease(container, target.get(), groupByPack(due));
             }
             // Releases deferred to the next backup do not count as waiting.
             return backup.isEmpty()
                     ? ReleaseCount.NONE
-                    : all(target.get(), due, goesOn)
+                    : releaseConcurrently(target.get(), due, heartbeat)
                             .plus(new ReleaseCount(0, 0, 0, backup.get() instanceof Backup.Sent ? 1 : 0));
         } catch (CloudException e) {
-            breaker.failed(target.get(), e);
+            breaker.recordFailure(target.get(), e);
             return waiting;
         } catch (IOException | ObjectStoreException e) {
             LOG.warn("bucket {} could not be backed up to target {}, so nothing of it is released: {}", container,
@@ -110,18 +110,18 @@ public final class Releaser {
     }
 
     /** Releases packs concurrently, because each waits for the target and the log. */
-    private ReleaseCount all(Target target, List<Intent> due, Runnable goesOn) {
+    private ReleaseCount releaseConcurrently(Target target, List<Intent> due, Runnable heartbeat) {
         ReleaseCount count = ReleaseCount.NONE;
-        boolean far = target.members().stream().allMatch(member -> member.store().line().isPresent());
-        try (var threads = Executors.newFixedThreadPool(far ? Math.max(AT_ONCE, Lane.MAX_STREAMS) : AT_ONCE,
+        boolean isCloud = target.members().stream().allMatch(member -> member.store().line().isPresent());
+        try (var threads = Executors.newFixedThreadPool(isCloud ? Math.max(MAX_CONCURRENT_FOLDER_RELEASES, Lane.MAX_STREAMS) : MAX_CONCURRENT_FOLDER_RELEASES,
                 Thread.ofPlatform().daemon().name("release-", 0).factory())) {
-            List<Future<ReleaseCount>> outcomes = packs(due).values().stream()
+            List<Future<ReleaseCount>> outcomes = groupByPack(due).values().stream()
                     .map(pack -> threads.submit(() -> {
                         ReleaseCount released = pack.size() == 1
-                                ? one(target, pack.getFirst())
-                                : together(target, pack);
+                                ? releaseOne(target, pack.getFirst())
+                                : releasePack(target, pack);
                         if (released.released() > 0) {
-                            goesOn.run();
+                            heartbeat.run();
                         }
                         return released;
                     }))
@@ -144,7 +144,7 @@ public final class Releaser {
         return count;
     }
 
-    private static Map<RemoteObject, List<Intent>> packs(List<Intent> due) {
+    private static Map<RemoteObject, List<Intent>> groupByPack(List<Intent> due) {
         Map<RemoteObject, List<Intent>> packs = new LinkedHashMap<>();
         for (Intent intent : due) {
             if (intent.state() instanceof Committed committed) {
@@ -155,29 +155,29 @@ public final class Releaser {
     }
 
     /** Releases the objects of one pack with a single verification. */
-    private ReleaseCount together(Target target, List<Intent> pack) {
+    private ReleaseCount releasePack(Target target, List<Intent> pack) {
         ReleaseCount count = ReleaseCount.NONE;
-        List<Intent> free = new ArrayList<>();
+        List<Intent> releasable = new ArrayList<>();
         try {
             // One rule moved all objects of the pack, so checking the first is enough.
-            boolean mayStay = gate.mayStay(pack.getFirst());
+            boolean mayStay = gate.mayKeepLocal(pack.getFirst());
             for (Intent intent : pack) {
-                if (mayStay && gate.stay(intent).isPresent()) {
-                    count = count.plus(one(target, intent));
+                if (mayStay && gate.findKeepLocalReason(intent).isPresent()) {
+                    count = count.plus(releaseOne(target, intent));
                 } else {
-                    free.add(intent);
+                    releasable.add(intent);
                 }
             }
-            return free.isEmpty() ? count : count.plus(proven(target, free));
+            return releasable.isEmpty() ? count : count.plus(verifyAndRelease(target, releasable));
         } catch (CloudException e) {
-            breaker.failed(target, e);
+            breaker.recordFailure(target, e);
         } catch (ObjectStoreException e) {
-            LOG.info("{} objects of a pack are not released yet: {}", free.size(), e.getMessage());
+            LOG.info("{} objects of a pack are not released yet: {}", releasable.size(), e.getMessage());
         }
-        return count.plus(new ReleaseCount(0, 0, free.size(), 0));
+        return count.plus(new ReleaseCount(0, 0, releasable.size(), 0));
     }
 
-    private ReleaseCount one(Target target, Intent intent) {
+    private ReleaseCount releaseOne(Target target, Intent intent) {
         var waiting = new ReleaseCount(0, 0, 1, 0);
         if (!(intent.state() instanceof Committed committed)) {
             return ReleaseCount.NONE;
@@ -186,19 +186,19 @@ public final class Releaser {
             return waiting;
         }
         try {
-            Optional<PolicyGate.Stay> stay = gate.stay(intent);
+            Optional<PolicyGate.Stay> stay = gate.findKeepLocalReason(intent);
             // If there are no whole local bytes, the target has the only good copy, and the next run recalls it.
             if (stay.isEmpty() || committed.former().isPresent()
-                    || !chunks.holds(intent.container(), intent.generation())) {
-                return proven(target, List.of(intent));
+                    || !chunks.isIntact(intent.container(), intent.generation())) {
+                return verifyAndRelease(target, List.of(intent));
             }
             if (stay.get().frozen()) {
                 return waiting;
             }
-            keepHere(intent, committed, stay.get());
+            keepLocal(intent, committed, stay.get());
             return ReleaseCount.NONE;
         } catch (CloudException e) {
-            breaker.failed(target, e);
+            breaker.recordFailure(target, e);
             return waiting;
         } catch (ObjectStoreException e) {
             LOG.info("{} is not released yet: {}", intent.generation().key(), e.getMessage());
@@ -207,15 +207,15 @@ public final class Releaser {
     }
 
     /** Revokes a move and keeps the local bytes, because a rule now holds or recalls the object. */
-    private void keepHere(Intent intent, Committed committed, PolicyGate.Stay stay) throws ObjectStoreException {
+    private void keepLocal(Intent intent, Committed committed, PolicyGate.Stay stay) throws ObjectStoreException {
         if (stay.until().isPresent()) {
-            journal.stay(intent.container(), List.of(intent.generation()), stay.until().get());
+            journal.keepLocalUntil(intent.container(), List.of(intent.generation()), stay.until().get());
         }
         Advance _ = journal.advance(Step.REVOKE, intent, committed.revoke(stay.reason()));
     }
 
     /** Releases the objects of one remote object, if it is unchanged since their commit. */
-    private ReleaseCount proven(Target target, List<Intent> pack) throws CloudException, ObjectStoreException {
+    private ReleaseCount verifyAndRelease(Target target, List<Intent> pack) throws CloudException, ObjectStoreException {
         Committed committed = (Committed) pack.getFirst().state();
         if (!committed.remote().fingerprint().equals(target.fingerprint())) {
             alarms.raise("target " + target.name(), "has another identity than the one that holds "
@@ -224,22 +224,22 @@ public final class Releaser {
         }
         try {
             failpoints.before(Step.SECOND_PROOF);
-            Evidence again = Proofs.again(target, committed.remote(), committed.evidence(),
+            Evidence again = RemoteVerifier.reverify(target, committed.remote(), committed.evidence(),
                     clock.instant().truncatedTo(ChronoUnit.MILLIS));
-            Proofs.requireLastByte(target, target.exact(committed.remote()), committed.remote().length());
+            RemoteVerifier.requireLastByte(target, target.exactRef(committed.remote()), committed.remote().length());
             failpoints.after(Step.SECOND_PROOF);
-            breaker.answered(target);
-            alarms.clear(shredded(target));
+            breaker.recordResponse(target);
+            alarms.clear(shreddedAlarmSubject(target));
             Set<IntentId> released = journal.release(pack, again);
             pack.stream().filter(intent -> released.contains(intent.id())).forEach(alarms::clear);
             // The others were either deleted meanwhile, or are not yet in a backup.
             return new ReleaseCount(released.size(), 0, pack.size() - released.size(), 0);
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
             // Trust the failure only after verifying that this is the target we wrote to.
-            target.ownership().prove();
+            target.ownership().verify();
             ReleaseCount count = ReleaseCount.NONE;
-            if (!target.canRead(committed.remote())) {
-                alarms.raise(shredded(target),
+            if (!target.canDecrypt(committed.remote())) {
+                alarms.raise(shreddedAlarmSubject(target),
                         "cannot be read, since the encryption key of their account was destroyed; the local ones are"
                                 + " kept and moved again");
             }
@@ -250,7 +250,7 @@ public final class Releaser {
         }
     }
 
-    private static String shredded(Target target) {
+    private static String shreddedAlarmSubject(Target target) {
         return "copies of objects in target " + target.name();
     }
 
@@ -259,15 +259,15 @@ public final class Releaser {
         String copy = "its copy in target " + committed.remote().target();
         String former = committed.former().map(other -> "the one in target " + other.remote().target())
                 .orElse("the local one");
-        boolean stands = committed.former().isPresent()
-                ? formerCopies.stands(intent.container(), committed.former().get())
-                : chunks.holds(intent.container(), intent.generation());
-        if (!stands) {
+        boolean isSourceIntact = committed.former().isPresent()
+                ? formerCopies.isIntact(intent.container(), committed.former().get())
+                : chunks.isIntact(intent.container(), intent.generation());
+        if (!isSourceIntact) {
             alarms.raise(intent, "neither " + copy + " (" + why.getMessage() + ") nor " + former
                     + " is intact; both are kept as they are, check the target first");
             return new ReleaseCount(0, 0, 1, 0);
         }
-        if (target.canRead(committed.remote())) {
+        if (target.canDecrypt(committed.remote())) {
             alarms.raise(intent,
                     copy + " is missing or wrong; " + former + " is kept and moved again: " + why.getMessage());
         }

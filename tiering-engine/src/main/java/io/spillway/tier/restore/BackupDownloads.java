@@ -17,11 +17,11 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudReader.ReadRange;
 import io.spillway.cloud.api.StoredSource;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.line.Window;
+import io.spillway.line.ReadAheadWindow;
 import io.spillway.tier.backup.FileSource;
-import io.spillway.tier.backup.Overlapped;
+import io.spillway.tier.backup.BackgroundRequest;
 import io.spillway.tier.backup.StoredBackups;
-import io.spillway.tier.proof.Proofs;
+import io.spillway.tier.proof.RemoteVerifier;
 import io.spillway.tier.target.Target;
 
 /**
@@ -30,47 +30,47 @@ import io.spillway.tier.target.Target;
  */
 final class BackupDownloads implements AutoCloseable {
     /** This equals the maximum length of a backup chain. */
-    private static final int AHEAD = 16;
+    private static final int MAX_PREFETCHES = 16;
     /** Three corrupt downloads in a row indicate real damage. */
-    private static final int FETCHES = 3;
+    private static final int MAX_DOWNLOAD_ATTEMPTS = 3;
 
-    private final SequencedMap<Wanted, Target> expected = new LinkedHashMap<>();
-    private final Map<Wanted, Started> started = new HashMap<>();
+    private final SequencedMap<BackupRef, Target> expected = new LinkedHashMap<>();
+    private final Map<BackupRef, Prefetch> started = new HashMap<>();
     /** Names are reused, so that a restore overwrites what an interrupted one has left. */
     private final Queue<Path> freeFiles = new ArrayDeque<>();
 
-    private record Wanted(String target, StoredBackups.Entry backup) {}
+    private record BackupRef(String target, StoredBackups.Entry backup) {}
 
-    private record Started(Path file, Overlapped<RemoteObject> download) {}
+    private record Prefetch(Path file, BackgroundRequest<RemoteObject> download) {}
 
     BackupDownloads(Path scratch) {
-        for (int i = 0; i < AHEAD; i++) {
+        for (int i = 0; i < MAX_PREFETCHES; i++) {
             freeFiles.add(scratch.resolve("ahead-" + i + ".sqlite"));
         }
     }
 
     /** Announces a backup that will be fetched after those announced before, or skipped. */
     void expect(Target target, StoredBackups.Entry backup) {
-        if (backup.length() <= Window.MAX_RANGE) {
-            expected.put(new Wanted(target.name(), backup), target);
+        if (backup.length() <= ReadAheadWindow.MAX_RANGE) {
+            expected.put(new BackupRef(target.name(), backup), target);
         }
     }
 
     /** Starts no further download from a target that has failed. */
-    void forget(String target) {
+    void cancelPrefetches(String target) {
         expected.keySet().removeIf(wanted -> wanted.target().equals(target) && !started.containsKey(wanted));
     }
 
     RemoteObject fetch(Target target, StoredBackups.Entry backup, Path file) throws CloudException, IOException {
-        Wanted wanted = new Wanted(target.name(), backup);
+        BackupRef wanted = new BackupRef(target.name(), backup);
         if (!expected.containsKey(wanted)) {
             return download(target, backup, file);
         }
         while (!expected.firstEntry().getKey().equals(wanted)) {
             dropFirst();
         }
-        expected.entrySet().stream().limit(AHEAD).forEach(next -> start(next.getKey(), next.getValue()));
-        Started own = start(wanted, target);
+        expected.entrySet().stream().limit(MAX_PREFETCHES).forEach(next -> start(next.getKey(), next.getValue()));
+        Prefetch own = start(wanted, target);
         try {
             RemoteObject remote = own.download().get();
             Files.move(own.file(), file, StandardCopyOption.REPLACE_EXISTING);
@@ -80,15 +80,15 @@ final class BackupDownloads implements AutoCloseable {
         }
     }
 
-    private Started start(Wanted wanted, Target target) {
+    private Prefetch start(BackupRef wanted, Target target) {
         return started.computeIfAbsent(wanted, _ -> {
             Path file = freeFiles.remove();
-            return new Started(file, new Overlapped<>(() -> download(target, wanted.backup(), file)));
+            return new Prefetch(file, new BackgroundRequest<>(() -> download(target, wanted.backup(), file)));
         });
     }
 
     private void dropFirst() throws IOException {
-        Started dropped = started.remove(expected.pollFirstEntry().getKey());
+        Prefetch dropped = started.remove(expected.pollFirstEntry().getKey());
         if (dropped != null) {
             dropped.download().close();
             freeFiles.add(dropped.file());
@@ -100,14 +100,14 @@ final class BackupDownloads implements AutoCloseable {
     static RemoteObject download(Target target, StoredBackups.Entry backup, Path file)
             throws CloudException, IOException {
         for (int tried = 1;; tried++) {
-            try (var stat = new Overlapped<>(() -> target.store().recorded(backup.ref().ref()))) {
+            try (var stat = new BackgroundRequest<>(() -> target.store().recorded(backup.ref().ref()))) {
                 copy(target, backup, file);
                 FileSource source = FileSource.of(file);
-                RemoteObject remote = target.remote(stat.get(), source.length(), source.crc32c());
-                Proofs.compare(stat.get(), remote, () -> source, Instant.EPOCH);
+                RemoteObject remote = target.toRemoteObject(stat.get(), source.length(), source.crc32c());
+                RemoteVerifier.compare(stat.get(), remote, () -> source, Instant.EPOCH);
                 return remote;
             } catch (CloudException.Corrupt e) {
-                if (tried == FETCHES) {
+                if (tried == MAX_DOWNLOAD_ATTEMPTS) {
                     throw e;
                 }
             }
@@ -115,7 +115,7 @@ final class BackupDownloads implements AutoCloseable {
     }
 
     private static void copy(Target target, StoredBackups.Entry backup, Path file) throws CloudException, IOException {
-        try (InputStream in = backup.length() > Window.MAX_RANGE && target.store().line().isPresent()
+        try (InputStream in = backup.length() > ReadAheadWindow.MAX_RANGE && target.store().line().isPresent()
                 ? StoredSource.stream(target.store(), backup.ref().ref(), 0, backup.length())
                 : StoredSource.stream(target.store().open(backup.ref().ref(), ReadRange.WHOLE))) {
             Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);

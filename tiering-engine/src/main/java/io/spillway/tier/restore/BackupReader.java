@@ -12,13 +12,13 @@ import java.util.function.Consumer;
 
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.restore.DirectoryRebuild;
-import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.encryption.DecryptingReader.MissingKeyException;
 import io.spillway.tier.pack.CompressedFile;
-import io.spillway.tier.restore.RestoreReport.UnusableCopy;
+import io.spillway.tier.restore.RestoreReport.UnusableBackup;
 import io.spillway.tier.target.Target;
 
 /** Fetches backups from a target, verifies and decrypts them, and merges their chains. For one thread. */
@@ -28,12 +28,12 @@ public final class BackupReader {
     private final Path scratch;
     private final Restore.PlainBackups plain;
     private final Merger merger;
-    private final Consumer<UnusableCopy> unusable;
+    private final Consumer<UnusableBackup> unusable;
 
     /** Applies an increment to a full backup; see {@link DirectoryRebuild#merge}. */
     @FunctionalInterface
     public interface Merger {
-        void merge(Path full, Path increment) throws UnusableCopyException, IOException;
+        void merge(Path full, Path increment) throws UnusableBackupException, IOException;
     }
 
     /** Writes a backup to a file, verified but not decrypted. */
@@ -44,7 +44,7 @@ public final class BackupReader {
 
     /** @param unusable told of each backup that is skipped */
     BackupReader(Target target, Fetcher fetcher, Path scratch, Restore.PlainBackups plain, Merger merger,
-            Consumer<UnusableCopy> unusable) {
+            Consumer<UnusableBackup> unusable) {
         this.target = target;
         this.fetcher = fetcher;
         this.scratch = scratch;
@@ -55,15 +55,15 @@ public final class BackupReader {
 
     /** Receives a verified backup file, and moves it away if it accepts it. */
     @FunctionalInterface
-    public interface Taker {
-        void take(Path file, RemoteObject backup, Instant made) throws UnusableCopyException, IOException;
+    public interface BackupConsumer {
+        void accept(Path file, RemoteObject backup, Instant made) throws UnusableBackupException, IOException;
     }
 
     /** Passes the newest usable backup to the consumer, and returns it. */
-    public Optional<StoredBackups.Entry> first(List<StoredBackups.Entry> copies, Taker taker)
+    public Optional<StoredBackups.Entry> readNewestUsable(List<StoredBackups.Entry> backups, BackupConsumer consumer)
             throws RestoreException, CloudException, IOException {
-        for (StoredBackups.Entry copy : copies) {
-            Result result = read(copy, copies, taker);
+        for (StoredBackups.Entry copy : backups) {
+            Result result = read(copy, backups, consumer);
             if (result != Result.DAMAGED) {
                 return Optional.of(copy).filter(_ -> result == Result.TAKEN);
             }
@@ -77,21 +77,21 @@ public final class BackupReader {
         WITHOUT_KEY
     }
 
-    /** @param copies all backups of the same file in this target */
-    Result read(StoredBackups.Entry copy, List<StoredBackups.Entry> copies, Taker taker)
+    /** @param backups all backups of the same file in this target */
+    Result read(StoredBackups.Entry copy, List<StoredBackups.Entry> backups, BackupConsumer consumer)
             throws RestoreException, CloudException, IOException {
         Path file = scratch.resolve("copy.sqlite");
         Files.deleteIfExists(file);
         try {
-            taker.take(file, assemble(copy, new StoredBackups(copies), file), copy.name().made());
+            consumer.accept(file, assemble(copy, new StoredBackups(backups), file), copy.name().createdAt());
             return Result.TAKEN;
         } catch (MissingKeyException e) {
             unusable.accept(
-                    new UnusableCopy(target.name(), copy.toString(), String.valueOf(e.getMessage()), e.isShredded()));
+                    new UnusableBackup(target.name(), copy.toString(), String.valueOf(e.getMessage()), e.isShredded()));
             return Result.WITHOUT_KEY;
-        } catch (UnusableCopyException | CloudException.Corrupt | CloudException.NotFound
+        } catch (UnusableBackupException | CloudException.Corrupt | CloudException.NotFound
                 | CloudException.PreconditionFailed e) {
-            unusable.accept(new UnusableCopy(target.name(), copy.toString(), String.valueOf(e.getMessage()), false));
+            unusable.accept(new UnusableBackup(target.name(), copy.toString(), String.valueOf(e.getMessage()), false));
             return Result.DAMAGED;
         } finally {
             Files.deleteIfExists(file);
@@ -99,10 +99,10 @@ public final class BackupReader {
     }
 
     private RemoteObject assemble(StoredBackups.Entry copy, StoredBackups stored, Path file)
-            throws RestoreException, CloudException, IOException, UnusableCopyException {
+            throws RestoreException, CloudException, IOException, UnusableBackupException {
         List<StoredBackups.Entry> chain = new ArrayList<>(copy.name().parent().map(stored::chain).orElse(List.of()));
         if (chain.isEmpty() && copy.name().parent().isPresent()) {
-            throw new UnusableCopyException("it is incremental, and a backup that it builds on is missing");
+            throw new UnusableBackupException("it is incremental, and a backup that it builds on is missing");
         }
         chain.add(copy);
         RemoteObject last = fetch(chain.removeFirst(), file);
@@ -119,13 +119,13 @@ public final class BackupReader {
     }
 
     private RemoteObject fetch(StoredBackups.Entry copy, Path file)
-            throws RestoreException, CloudException, IOException, UnusableCopyException {
+            throws RestoreException, CloudException, IOException, UnusableBackupException {
         RemoteObject remote = fetcher.fetch(target, copy, file);
         if (!DecryptingReader.decrypt(file, copy.ref().key(), target.keys()) && plain == Restore.PlainBackups.REFUSED) {
             throw new RestoreException("nothing was restored: the backup \"" + copy.ref().key()
                     + "\" is not encrypted, so anyone with write access to target " + target.name()
                     + " could have forged it. If encryption was off there at "
-                    + copy.name().made().truncatedTo(ChronoUnit.SECONDS)
+                    + copy.name().createdAt().truncatedTo(ChronoUnit.SECONDS)
                     + ", add --trust-plain-backups. Otherwise move that object out of the target, and run the restore again");
         }
         CompressedFile.decompress(file);

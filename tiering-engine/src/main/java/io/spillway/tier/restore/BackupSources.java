@@ -27,19 +27,19 @@ import io.spillway.line.meter.Work;
 import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.restore.Restore.Source;
-import io.spillway.tier.restore.RestoreReport.UnusableCopy;
+import io.spillway.tier.restore.RestoreReport.UnusableBackup;
 
 /** The backups in all targets that a restore can reach. A failure of the named target ends the restore; any other is left unread. */
 final class BackupSources {
     /** A few listings suffice: the owner prunes once per backup, and downloads rarely take that long repeatedly. */
-    private static final int LISTINGS = 5;
+    private static final int MAX_LISTINGS = 5;
 
-    private final String named;
+    private final String namedTarget;
     private final Instant asOf;
     private final Path scratch;
     private final BackupDownloads downloads;
     private final BackupReader.Merger merger;
-    private final Map<String, Opened> open = new LinkedHashMap<>();
+    private final Map<String, OpenTarget> open = new LinkedHashMap<>();
     private final Map<String, String> unread = new TreeMap<>();
 
     /**
@@ -47,52 +47,52 @@ final class BackupSources {
      *
      * @param copies its backups, by cluster
      */
-    record Opened(Source source, Owner owner, Map<ClusterId, Copies> copies) {
+    record OpenTarget(Source source, Owner owner, Map<ClusterId, ClusterBackups> copies) {
         String name() {
             return source.target().name();
         }
 
-        Copies of(ClusterId cluster) {
-            return copies.getOrDefault(cluster, new Copies(List.of(), Map.of()));
+        ClusterBackups backupsOf(ClusterId cluster) {
+            return copies.getOrDefault(cluster, new ClusterBackups(List.of(), Map.of()));
         }
     }
 
     /** @param asOf later backups of buckets are passed over */
-    BackupSources(String named, Instant asOf, Path scratch, BackupDownloads downloads, BackupReader.Merger merger) {
+    BackupSources(String namedTarget, Instant asOf, Path scratch, BackupDownloads downloads, BackupReader.Merger merger) {
         this.asOf = asOf;
         this.downloads = downloads;
-        this.named = named;
+        this.namedTarget = namedTarget;
         this.scratch = scratch;
         this.merger = merger;
     }
 
     void add(Source source, Owner owner, ClusterId cluster) throws CloudException {
-        Map<ClusterId, Copies> copies = new HashMap<>(Map.of(cluster, Copies.in(source.target().store(), cluster)));
-        for (ClusterId other : ClusterFolders.besides(cluster, source.target().store())) {
-            copies.put(other, Copies.in(source.target().store(), other));
+        Map<ClusterId, ClusterBackups> copies = new HashMap<>(Map.of(cluster, ClusterBackups.list(source.target().store(), cluster)));
+        for (ClusterId other : ClusterFolders.listOtherClusters(cluster, source.target().store())) {
+            copies.put(other, ClusterBackups.list(source.target().store(), other));
         }
         copies.values().removeIf(found -> found.isEmpty() || source.detached());
-        open.put(source.target().name(), new Opened(source, owner, copies));
+        open.put(source.target().name(), new OpenTarget(source, owner, copies));
     }
 
     /** Opens the known targets that are not open yet, and forgets those that the lost node had removed. */
-    void follow(Restore.KnownTargets known, ClusterId cluster) {
+    void syncTargets(Restore.KnownTargets known, ClusterId cluster) {
         Map<String, Restore.Opener> targets = known.list();
-        open.keySet().removeIf(name -> !name.equals(named) && !targets.containsKey(name));
+        open.keySet().removeIf(name -> !name.equals(namedTarget) && !targets.containsKey(name));
         unread.clear();
         targets.forEach((name, opener) -> {
             try {
                 Source source = opener.open();
-                Opened before = open.get(name);
-                if (before != null && (name.equals(named)
+                OpenTarget before = open.get(name);
+                if (before != null && (name.equals(namedTarget)
                         || before.source().target().fingerprint().equals(source.target().fingerprint()))) {
-                    open.put(name, new Opened(source, before.owner(), before.copies()));
+                    open.put(name, new OpenTarget(source, before.owner(), before.copies()));
                 } else {
                     add(source, source.ownership().owner()
                             .orElseThrow(() -> new IOException("its ownership marker is gone")), cluster);
                 }
             } catch (CloudException | IOException e) {
-                giveUp(name, e);
+                markUnread(name, e);
             }
         });
     }
@@ -102,21 +102,21 @@ final class BackupSources {
      *
      * @throws CloudException the given failure, if this is the target that the operator named
      */
-    void failed(Opened target, CloudException failure) throws CloudException {
-        if (target.name().equals(named)) {
+    void handleFailure(OpenTarget target, CloudException failure) throws CloudException {
+        if (target.name().equals(namedTarget)) {
             throw failure;
         }
-        giveUp(target.name(), failure);
+        markUnread(target.name(), failure);
     }
 
-    private void giveUp(String name, Exception failure) {
+    private void markUnread(String name, Exception failure) {
         open.remove(name);
-        downloads.forget(name);
+        downloads.cancelPrefetches(name);
         unread.put(name, String.valueOf(failure.getMessage()));
     }
 
     /** Returns the open targets, starting with the one that the operator named. */
-    List<Opened> all() {
+    List<OpenTarget> openTargets() {
         return List.copyOf(open.values());
     }
 
@@ -127,7 +127,7 @@ final class BackupSources {
     /** The other clusters with backups in this one's targets, the latest first. */
     List<ClusterId> formerOwners(ClusterId cluster) {
         Map<ClusterId, Long> last = new HashMap<>();
-        all().stream().filter(target -> target.owner().cluster().equals(cluster.value()))
+        openTargets().stream().filter(target -> target.owner().cluster().equals(cluster.value()))
                 .forEach(target -> target.copies().forEach(
                         (owner, copies) -> last.merge(owner,
                                 copies.namespace().stream().mapToLong(copy -> copy.name().millis()).max().orElse(0),
@@ -138,15 +138,15 @@ final class BackupSources {
     }
 
     List<ContainerRef> containers(ClusterId cluster) {
-        return all().stream().flatMap(target -> target.of(cluster).containers().keySet().stream()).distinct()
-                .filter(container -> !of(cluster, container).isEmpty()).toList();
+        return openTargets().stream().flatMap(target -> target.backupsOf(cluster).containers().keySet().stream()).distinct()
+                .filter(container -> !backupsOf(cluster, container).isEmpty()).toList();
     }
 
     /** One backup, with all backups of the same file in its target. */
-    record Found(Opened target, StoredBackups.Entry copy, List<StoredBackups.Entry> all) {
+    record LocatedBackup(OpenTarget target, StoredBackups.Entry copy, List<StoredBackups.Entry> all) {
         /** This backup and those that it builds on. */
-        List<Found> chain() {
-            return new StoredBackups(all).chain(copy.name()).stream().map(link -> new Found(target, link, all))
+        List<LocatedBackup> chain() {
+            return new StoredBackups(all).chain(copy.name()).stream().map(link -> new LocatedBackup(target, link, all))
                     .toList();
         }
     }
@@ -155,46 +155,46 @@ final class BackupSources {
      * Returns the namespace backups from targets in the named target's namespace. Those after the restore time come
      * last, oldest first, because later settings are better than none.
      */
-    List<Found> ofNamespace(ClusterId cluster) {
-        List<Found> found = newestFirst(target -> NamespaceName.of(target.name()).equals(NamespaceName.of(named))
-                ? target.of(cluster).namespace()
+    List<LocatedBackup> namespaceBackups(ClusterId cluster) {
+        List<LocatedBackup> found = newestFirst(target -> NamespaceName.of(target.name()).equals(NamespaceName.of(namedTarget))
+                ? target.backupsOf(cluster).namespace()
                 : List.of());
         return Stream.concat(found.stream().filter(this::isInTime),
                 found.reversed().stream().filter(backup -> !isInTime(backup))).toList();
     }
 
-    List<Found> of(ClusterId cluster, ContainerRef container) {
-        return newestFirst(target -> target.of(cluster).containers().getOrDefault(container, List.of())).stream()
+    List<LocatedBackup> backupsOf(ClusterId cluster, ContainerRef container) {
+        return newestFirst(target -> target.backupsOf(cluster).containers().getOrDefault(container, List.of())).stream()
                 .filter(this::isInTime).toList();
     }
 
     /** Returns, for each bucket, the backup that follows the chosen one, if a fast clock has dated it. */
-    List<Found> misdated(ClusterId cluster, Instant now) {
-        return all().stream().flatMap(target -> target.of(cluster).containers().keySet().stream()).distinct()
+    List<LocatedBackup> misdated(ClusterId cluster, Instant now) {
+        return openTargets().stream().flatMap(target -> target.backupsOf(cluster).containers().keySet().stream()).distinct()
                 .flatMap(
-                        bucket -> newestFirst(target -> target.of(cluster).containers().getOrDefault(bucket, List.of()))
+                        bucket -> newestFirst(target -> target.backupsOf(cluster).containers().getOrDefault(bucket, List.of()))
                                 .stream().takeWhile(backup -> !isInTime(backup)).reduce((_, older) -> older).stream())
                 .filter(backup -> backup.copy().name().isMisdated(now)).toList();
     }
 
-    private boolean isInTime(Found backup) {
-        return !backup.copy().name().made().isAfter(asOf);
+    private boolean isInTime(LocatedBackup backup) {
+        return !backup.copy().name().createdAt().isAfter(asOf);
     }
 
     /** When the oldest backup of a bucket was made. */
     Optional<Instant> earliest(ClusterId cluster) {
-        return all().stream().flatMap(target -> target.of(cluster).containers().values().stream())
-                .flatMap(List::stream).map(copy -> copy.name().made()).min(Comparator.naturalOrder());
+        return openTargets().stream().flatMap(target -> target.backupsOf(cluster).containers().values().stream())
+                .flatMap(List::stream).map(copy -> copy.name().createdAt()).min(Comparator.naturalOrder());
     }
 
     /** Merges the targets' lists, and keeps the order within each. */
-    private List<Found> newestFirst(Function<Opened, List<StoredBackups.Entry>> file) {
-        List<Found> merged = new ArrayList<>();
-        for (Opened target : open.values()) {
+    private List<LocatedBackup> newestFirst(Function<OpenTarget, List<StoredBackups.Entry>> file) {
+        List<LocatedBackup> merged = new ArrayList<>();
+        for (OpenTarget target : open.values()) {
             int at = 0;
             List<StoredBackups.Entry> copies = file.apply(target);
             for (StoredBackups.Entry copy : copies) {
-                Found found = new Found(target, copy, copies);
+                LocatedBackup found = new LocatedBackup(target, copy, copies);
                 while (at < merged.size() && !copy.name().isNewerThanInOtherTarget(merged.get(at).copy().name())) {
                     at++;
                 }
@@ -206,19 +206,19 @@ final class BackupSources {
 
     /** Announces that the newest backups of these containers will be read, in this order. */
     void expect(ClusterId cluster, List<ContainerRef> containers) {
-        List<Found> links = containers.stream().flatMap(container -> of(cluster, container).stream().limit(1))
+        List<LocatedBackup> links = containers.stream().flatMap(container -> backupsOf(cluster, container).stream().limit(1))
                 .flatMap(newest -> newest.chain().stream()).toList();
-        Work.expect(links.stream().mapToLong(link -> link.copy().length()).sum());
+        Work.setRemainingBytes(links.stream().mapToLong(link -> link.copy().length()).sum());
         links
                 .forEach(link -> downloads.expect(link.target().source().target(), link.copy()));
     }
 
     /** Reads the first usable backup while the owner is still running, listing again if one was pruned. */
-    Optional<Found> firstBesideOwner(Supplier<List<Found>> backups, BackupReader.Taker taker,
-            Consumer<UnusableCopy> unusable) throws RestoreException, CloudException, IOException {
-        for (int listed = 1; listed < LISTINGS && !backups.get().isEmpty(); listed++) {
-            Found wanted = backups.get().getFirst();
-            Optional<Found> taken = first(List.of(wanted), taker, _ -> {});
+    Optional<LocatedBackup> readFirstUsableWithRelist(Supplier<List<LocatedBackup>> backups, BackupReader.BackupConsumer consumer,
+            Consumer<UnusableBackup> unusable) throws RestoreException, CloudException, IOException {
+        for (int listed = 1; listed < MAX_LISTINGS && !backups.get().isEmpty(); listed++) {
+            LocatedBackup wanted = backups.get().getFirst();
+            Optional<LocatedBackup> taken = readFirstUsable(List.of(wanted), consumer, _ -> {});
             if (taken.isPresent()) {
                 return taken;
             }
@@ -226,15 +226,15 @@ final class BackupSources {
                 break;
             }
         }
-        return first(backups.get(), taker, unusable);
+        return readFirstUsable(backups.get(), consumer, unusable);
     }
 
     /** Lists a backup's folder again, and returns whether it has changed. */
-    private boolean listAgain(Found backup) throws CloudException {
+    private boolean listAgain(LocatedBackup backup) throws CloudException {
         String key = backup.copy().ref().key().value();
         try {
             List<StoredBackups.Entry> now = StoredBackups
-                    .in(backup.target().source().target().store(), key.substring(0, key.lastIndexOf('/') + 1)).all();
+                    .list(backup.target().source().target().store(), key.substring(0, key.lastIndexOf('/') + 1)).all();
             if (now.isEmpty() || now.equals(backup.all())) {
                 return false;
             }
@@ -242,31 +242,31 @@ final class BackupSources {
             backup.all().addAll(now);
             return true;
         } catch (CloudException e) {
-            failed(backup.target(), e);
+            handleFailure(backup.target(), e);
             return false;
         }
     }
 
     /** Hands over the first backup that can be used. */
-    Optional<Found> first(List<Found> backups, BackupReader.Taker taker, Consumer<UnusableCopy> unusable)
+    Optional<LocatedBackup> readFirstUsable(List<LocatedBackup> backups, BackupReader.BackupConsumer consumer, Consumer<UnusableBackup> unusable)
             throws RestoreException, CloudException, IOException {
         Set<String> withoutKey = new HashSet<>();
-        for (Found found : backups) {
-            Opened target = found.target();
+        for (LocatedBackup found : backups) {
+            OpenTarget target = found.target();
             if (!open.containsKey(target.name()) || withoutKey.contains(target.name())) {
                 continue;
             }
             try {
                 BackupReader.Result result = new BackupReader(target.source().target(), downloads::fetch, scratch,
                         target.source().plain(), merger, unusable)
-                        .read(found.copy(), found.all(), taker);
+                        .read(found.copy(), found.all(), consumer);
                 if (result == BackupReader.Result.TAKEN) {
                     return Optional.of(found);
                 } else if (result == BackupReader.Result.WITHOUT_KEY) {
                     withoutKey.add(target.name());
                 }
             } catch (CloudException e) {
-                failed(target, e);
+                handleFailure(target, e);
             }
         }
         return Optional.empty();

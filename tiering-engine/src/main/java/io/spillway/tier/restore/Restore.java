@@ -23,12 +23,12 @@ import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.restore.DirectoryRebuild;
-import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.tier.backup.StoredBackups;
-import io.spillway.tier.restore.BackupSources.Found;
-import io.spillway.tier.restore.BackupSources.Opened;
-import io.spillway.tier.restore.RestoreReport.UnusableCopy;
+import io.spillway.tier.restore.BackupSources.LocatedBackup;
+import io.spillway.tier.restore.BackupSources.OpenTarget;
+import io.spillway.tier.restore.RestoreReport.UnusableBackup;
 import io.spillway.tier.target.Target;
 
 /**
@@ -41,8 +41,8 @@ public final class Restore {
     private final Path scratch;
     private final Progress progress;
     private final InstantSource clock;
-    private final Set<UnusableCopy> unusable = new LinkedHashSet<>();
-    private final List<ContainerRef> notBrought = new ArrayList<>();
+    private final Set<UnusableBackup> unusable = new LinkedHashSet<>();
+    private final List<ContainerRef> notRestored = new ArrayList<>();
 
     /**
      * Whether to accept unencrypted backups. Anyone with write access to the target could forge one that gives them
@@ -56,7 +56,7 @@ public final class Restore {
     @FunctionalInterface
     public interface Progress {
         /** Reports the next container's number, from 1, and the total. */
-        void fetching(int container, int of);
+        void onFetch(int container, int of);
     }
 
     /**
@@ -108,7 +108,7 @@ public final class Restore {
      * @throws RestoreException if there is nothing to restore, or the metadata uses another name for the target
      * @throws CloudException if the named target fails
      */
-    public RestoreReport run(DirectoryRebuild rebuild, LostObjects lost)
+    public RestoreReport run(DirectoryRebuild rebuild, LostObjectListener lost)
             throws RestoreException, CloudException, IOException {
         return run(rebuild, lost, Optional.empty(), Mode.TAKE_OVER, Instant.MAX);
     }
@@ -118,13 +118,13 @@ public final class Restore {
      *
      * @throws RestoreException also if their owner has again and again replaced a backup while it was read
      */
-    public RestoreReport rehearse(DirectoryRebuild rebuild, LostObjects lost)
+    public RestoreReport rehearse(DirectoryRebuild rebuild, LostObjectListener lost)
             throws RestoreException, CloudException, IOException {
         return run(rebuild, lost, Optional.empty(), Mode.REHEARSAL, Instant.MAX);
     }
 
     /** Restores a cluster that owned the named target before. The targets are only read. */
-    public RestoreReport ofFormerOwner(ClusterId cluster, DirectoryRebuild rebuild, LostObjects lost)
+    public RestoreReport restoreFormerOwner(ClusterId cluster, DirectoryRebuild rebuild, LostObjectListener lost)
             throws RestoreException, CloudException, IOException {
         return run(rebuild, lost, Optional.of(cluster), Mode.FORMER_OWNER, Instant.MAX);
     }
@@ -133,12 +133,12 @@ public final class Restore {
      * Restores each bucket's last backup up to a time, while the owning cluster keeps running. The targets are only
      * read.
      */
-    public RestoreReport readOnly(Instant asOf, DirectoryRebuild rebuild, LostObjects lost)
+    public RestoreReport restoreReadOnly(Instant asOf, DirectoryRebuild rebuild, LostObjectListener lost)
             throws RestoreException, CloudException, IOException {
         return run(rebuild, lost, Optional.empty(), Mode.READ_ONLY, asOf);
     }
 
-    private RestoreReport run(DirectoryRebuild rebuild, LostObjects lost, Optional<ClusterId> wanted, Mode mode,
+    private RestoreReport run(DirectoryRebuild rebuild, LostObjectListener lost, Optional<ClusterId> wanted, Mode mode,
             Instant asOf)
             throws RestoreException, CloudException, IOException {
         try (var downloads = new BackupDownloads(scratch)) {
@@ -153,31 +153,31 @@ public final class Restore {
         }
     }
 
-    private RestoreReport restore(DirectoryRebuild rebuild, BackupDownloads downloads, LostObjects lost, Owner owner,
+    private RestoreReport restore(DirectoryRebuild rebuild, BackupDownloads downloads, LostObjectListener lost, Owner owner,
             ClusterId cluster, Mode mode, Instant asOf)
             throws RestoreException, CloudException, IOException {
         String name = named.target().name();
         var sources = new BackupSources(name, asOf, scratch, downloads, rebuild::merge);
         sources.add(named, owner, cluster);
-        if (sources.all().getFirst().copies().isEmpty()) {
+        if (sources.openTargets().getFirst().copies().isEmpty()) {
             throw new RestoreException("target " + name + " belongs to cluster " + cluster
                     + " and holds no backup of it; a backup is made by the first release, or by spillway backup create");
         }
         Files.createDirectories(scratch);
-        Optional<Found> settings = takeNamespace(sources, cluster, rebuild, mode);
+        Optional<LocatedBackup> settings = restoreNamespace(sources, cluster, rebuild, mode);
         Optional<Instant> earliest = sources.earliest(cluster).filter(asOf::isBefore);
         if (earliest.isPresent()) {
             throw new RestoreException("no bucket has a backup as of " + asOf + "; name " + earliest.get()
                     + " or a later time");
         }
-        Optional<StoredBackups.Entry> namespace = settings.map(Found::copy);
-        Optional<String> plainSettings = settings.map(Found::target)
+        Optional<StoredBackups.Entry> namespace = settings.map(LocatedBackup::copy);
+        Optional<String> plainSettings = settings.map(LocatedBackup::target)
                 .filter(from -> named.plain() == PlainBackups.REFUSED && from.source().plain() == PlainBackups.TRUSTED)
-                .map(Opened::name);
-        takeContainers(sources, cluster, rebuild, mode);
-        for (Found skipped : sources.misdated(cluster, clock.instant())) {
-            unusable.add(new UnusableCopy(skipped.target().name(), skipped.copy().toString(),
-                    "a fast clock dated it " + skipped.copy().name().made() + ", so it may hold writes from before "
+                .map(OpenTarget::name);
+        restoreContainers(sources, cluster, rebuild, mode);
+        for (LocatedBackup skipped : sources.misdated(cluster, clock.instant())) {
+            unusable.add(new UnusableBackup(skipped.target().name(), skipped.copy().toString(),
+                    "a fast clock dated it " + skipped.copy().name().createdAt() + ", so it may hold writes from before "
                             + asOf + "; to include them, restore without --as-of",
                     /* shredded= */ false));
         }
@@ -185,32 +185,32 @@ public final class Restore {
         for (ClusterId former : formerOwners) {
             inherit(sources, former, rebuild);
         }
-        Rebuilt rebuilt = rebuild.assemble(
-                sources.all().stream().mapToLong(each -> each.of(cluster).newestTerm()).max().orElse(0), lost);
+        RebuildResult rebuilt = rebuild.assemble(
+                sources.openTargets().stream().mapToLong(each -> each.backupsOf(cluster).newestTerm()).max().orElse(0), lost);
         Instant newest = Stream
-                .concat(namespace.stream().map(copy -> copy.name().made()),
-                        rebuilt.containers().stream().map(Rebuilt.Container::asOf))
+                .concat(namespace.stream().map(copy -> copy.name().createdAt()),
+                        rebuilt.containers().stream().map(RebuildResult.Container::asOf))
                 .max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
-        Target target = sources.all().getFirst().source().target();
+        Target target = sources.openTargets().getFirst().source().target();
         requireName(target, rebuilt);
         Map<String, Owner> fenced = mode == Mode.FORMER_OWNER || mode == Mode.READ_ONLY
                 ? Map.of()
                 : fence(sources, cluster, mode);
-        Map<String, ClusterId> taken = sources.all().stream()
+        Map<String, ClusterId> taken = sources.openTargets().stream()
                 .filter(each -> mode != Mode.FORMER_OWNER && !fenced.containsKey(each.name())
                         && !each.source().readOnly() && !each.owner().cluster().equals(cluster.value()))
-                .collect(Collectors.toMap(Opened::name, each -> new ClusterId(each.owner().cluster())));
+                .collect(Collectors.toMap(OpenTarget::name, each -> new ClusterId(each.owner().cluster())));
         rebuild.publish();
         return new RestoreReport(cluster, fenced.getOrDefault(name, owner),
                 namespace.map(StoredBackups.Entry::toString), newest, List.copyOf(unusable),
-                notBrought, others(target, rebuilt), rebuilt,
-                new RestoreReport.Reach(fenced, sources.unread(), taken, formerOwners, plainSettings,
-                        emptied(sources, rebuilt)));
+                notRestored, otherTargets(target, rebuilt), rebuilt,
+                new RestoreReport.TargetOutcomes(fenced, sources.unread(), taken, formerOwners, plainSettings,
+                        targetsWithoutBackups(sources, rebuilt)));
     }
 
-    private static List<String> emptied(BackupSources sources, Rebuilt rebuilt) {
-        return sources.all().stream().filter(target -> target.copies().isEmpty() && !target.source().detached())
-                .map(Opened::name)
+    private static List<String> targetsWithoutBackups(BackupSources sources, RebuildResult rebuilt) {
+        return sources.openTargets().stream().filter(target -> target.copies().isEmpty() && !target.source().detached())
+                .map(OpenTarget::name)
                 .filter(name -> rebuilt.targets().stream()
                         .anyMatch(pointed -> pointed.versions() > 0 && pointed.name().equals(name)))
                 .toList();
@@ -219,42 +219,42 @@ public final class Restore {
     /**
      * Loads the newest namespace backup. It repeats, because each one may list further targets that hold a newer one.
      */
-    private Optional<Found> takeNamespace(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild, Mode mode)
+    private Optional<LocatedBackup> restoreNamespace(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild, Mode mode)
             throws RestoreException, CloudException, IOException {
         List<StoredBackups.Entry> taken = new ArrayList<>();
-        Optional<Found> last = Optional.empty();
+        Optional<LocatedBackup> last = Optional.empty();
         while (true) {
-            Optional<Found> newer = first(sources, mode,
-                    () -> sources.ofNamespace(cluster).stream().takeWhile(found -> !taken.contains(found.copy()))
+            Optional<LocatedBackup> newer = readFirstUsable(sources, mode,
+                    () -> sources.namespaceBackups(cluster).stream().takeWhile(found -> !taken.contains(found.copy()))
                             .toList(),
-                    (file, _, _) -> rebuild.takeNamespace(file));
+                    (file, _, _) -> rebuild.addNamespaceBackup(file));
             if (newer.isEmpty()) {
                 return last;
             }
             last = newer;
             taken.add(newer.get().copy());
-            sources.follow(known, cluster);
+            sources.syncTargets(known, cluster);
         }
     }
 
-    private Optional<Found> first(BackupSources sources, Mode mode, Supplier<List<Found>> backups,
-            BackupReader.Taker taker) throws RestoreException, CloudException, IOException {
+    private Optional<LocatedBackup> readFirstUsable(BackupSources sources, Mode mode, Supplier<List<LocatedBackup>> backups,
+            BackupReader.BackupConsumer consumer) throws RestoreException, CloudException, IOException {
         return mode == Mode.READ_ONLY || mode == Mode.REHEARSAL
-                ? sources.firstBesideOwner(backups, taker, unusable::add)
-                : sources.first(backups.get(), taker, unusable::add);
+                ? sources.readFirstUsableWithRelist(backups, consumer, unusable::add)
+                : sources.readFirstUsable(backups.get(), consumer, unusable::add);
     }
 
-    private void takeContainers(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild, Mode mode)
+    private void restoreContainers(BackupSources sources, ClusterId cluster, DirectoryRebuild rebuild, Mode mode)
             throws RestoreException, CloudException, IOException {
         List<ContainerRef> containers = sources.containers(cluster);
         sources.expect(cluster, containers);
         int fetched = 0;
         for (ContainerRef container : containers) {
-            progress.fetching(++fetched, containers.size());
-            Optional<Found> taken = first(sources, mode, () -> sources.of(cluster, container),
-                    (file, backup, made) -> rebuild.takeContainer(container, file, backup, made));
+            progress.onFetch(++fetched, containers.size());
+            Optional<LocatedBackup> taken = readFirstUsable(sources, mode, () -> sources.backupsOf(cluster, container),
+                    (file, backup, made) -> rebuild.addContainerBackup(container, file, backup, made));
             if (taken.isEmpty()) {
-                notBrought.add(container);
+                notRestored.add(container);
             } else {
                 fillInline(sources, cluster, container, taken.get(), rebuild);
             }
@@ -262,10 +262,10 @@ public final class Restore {
     }
 
     /** A backup may leave out inline objects that an older one has. What stays missing is reported object by object. */
-    private static void fillInline(BackupSources sources, ClusterId cluster, ContainerRef container, Found taken,
+    private static void fillInline(BackupSources sources, ClusterId cluster, ContainerRef container, LocatedBackup taken,
             DirectoryRebuild rebuild) throws CloudException, IOException {
-        List<Found> read = new ArrayList<>(taken.chain());
-        for (Found other : sources.of(cluster, container)) {
+        List<LocatedBackup> read = new ArrayList<>(taken.chain());
+        for (LocatedBackup other : sources.backupsOf(cluster, container)) {
             if (read.contains(other)) {
                 continue;
             }
@@ -273,7 +273,7 @@ public final class Restore {
                 return;
             }
             try {
-                sources.first(List.of(other), (file, _, _) -> rebuild.fillInline(container, file), _ -> {})
+                sources.readFirstUsable(List.of(other), (file, _, _) -> rebuild.fillInline(container, file), _ -> {})
                         .ifPresent(found -> read.addAll(found.chain()));
             } catch (RestoreException _) {
                 // An untrusted plain backup supplies nothing, and the restore does not depend on it.
@@ -285,15 +285,15 @@ public final class Restore {
             throws RestoreException, CloudException, IOException {
         DirectoryRebuild.FormerOwner former = rebuild.formerOwner(owner);
         // Without the namespace backup, the rebuild reports each inherited bucket as uncertain.
-        var _ = sources.first(sources.ofNamespace(owner), (file, _, _) -> former.takeNamespace(file), _ -> {});
+        var _ = sources.readFirstUsable(sources.namespaceBackups(owner), (file, _, _) -> former.addNamespaceBackup(file), _ -> {});
         // Of two buckets that had one name, the later one is offered first.
         List<ContainerRef> containers = sources.containers(owner).stream()
-                .sorted(Comparator.comparingLong(each -> -sources.of(owner, each).getFirst().copy().name().millis()))
+                .sorted(Comparator.comparingLong(each -> -sources.backupsOf(owner, each).getFirst().copy().name().millis()))
                 .toList();
         sources.expect(owner, containers);
         for (ContainerRef container : containers) {
-            List<UnusableCopy> skipped = new ArrayList<>();
-            Optional<Found> offered = sources.first(sources.of(owner, container),
+            List<UnusableBackup> skipped = new ArrayList<>();
+            Optional<LocatedBackup> offered = sources.readFirstUsable(sources.backupsOf(owner, container),
                     (file, backup, made) -> former.offerContainer(container, file, backup, made), skipped::add);
             if (offered.isPresent()) {
                 fillInline(sources, owner, container, offered.get(), rebuild);
@@ -307,7 +307,7 @@ public final class Restore {
             throws RestoreException, CloudException, IOException {
         Map<String, Owner> owners = new TreeMap<>();
         List<String> changed = new ArrayList<>();
-        for (Opened target : sources.all()) {
+        for (OpenTarget target : sources.openTargets()) {
             try {
                 if (target.owner().cluster().equals(cluster.value()) && !target.source().detached()) {
                     owners.put(target.name(),
@@ -315,12 +315,12 @@ public final class Restore {
                                     ? target.source().ownership().takeOver(cluster.value())
                                     : target.owner());
                     if ((mode == Mode.TAKE_OVER || !unusable.isEmpty())
-                            && !Copies.in(target.source().target().store(), cluster).equals(target.of(cluster))) {
+                            && !ClusterBackups.list(target.source().target().store(), cluster).equals(target.backupsOf(cluster))) {
                         changed.add(target.name());
                     }
                 }
             } catch (CloudException e) {
-                sources.failed(target, e);
+                sources.handleFailure(target, e);
             }
         }
         if (!changed.isEmpty()) {
@@ -331,7 +331,7 @@ public final class Restore {
                             + " made new backups while they were read; run the rehearsal again");
         }
         // An earlier release let one place have two names, and then its marker was raised twice.
-        for (Opened target : sources.all()) {
+        for (OpenTarget target : sources.openTargets()) {
             if (mode == Mode.TAKE_OVER && owners.size() > 1 && owners.containsKey(target.name())) {
                 target.source().ownership().owner().filter(now -> now.cluster().equals(cluster.value()))
                         .ifPresent(now -> owners.put(target.name(), now));
@@ -341,8 +341,8 @@ public final class Restore {
     }
 
     /** Checks that the target has its original name, which the metadata's pointers use. */
-    private static void requireName(Target target, Rebuilt rebuilt) throws RestoreException {
-        List<Rebuilt.Target> same = rebuilt.targets().stream()
+    private static void requireName(Target target, RebuildResult rebuilt) throws RestoreException {
+        List<RebuildResult.Target> same = rebuilt.targets().stream()
                 .filter(other -> other.fingerprint().equals(target.fingerprint())).toList();
         if (!same.isEmpty() && same.stream().noneMatch(other -> other.name().equals(target.name()))) {
             throw new RestoreException("the lost node called this target \"" + same.getFirst().name() + "\", not \""
@@ -350,7 +350,7 @@ public final class Restore {
         }
     }
 
-    private static List<Rebuilt.Target> others(Target target, Rebuilt rebuilt) {
+    private static List<RebuildResult.Target> otherTargets(Target target, RebuildResult rebuilt) {
         return rebuilt.targets().stream().filter(
                 other -> !other.name().equals(target.name()) || !other.fingerprint().equals(target.fingerprint()))
                 .toList();

@@ -9,7 +9,7 @@ import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.owner.Owner;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.tier.backup.BackupName;
 
 /**
@@ -24,8 +24,8 @@ import io.spillway.tier.backup.BackupName;
  * @param others other targets that hold these containers' data or garbage
  */
 public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> namespace, Instant newest,
-        List<UnusableCopy> unusable, List<ContainerRef> notBrought, List<Rebuilt.Target> others, Rebuilt rebuilt,
-        Reach reach) {
+        List<UnusableBackup> unusable, List<ContainerRef> notBrought, List<RebuildResult.Target> others, RebuildResult rebuilt,
+        TargetOutcomes reach) {
     public RestoreReport {
         unusable = List.copyOf(unusable);
         notBrought = List.copyOf(notBrought);
@@ -33,7 +33,7 @@ public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> nam
     }
 
     /** A backup from which nothing could be restored. */
-    public record UnusableCopy(String target, String key, String reason, boolean shredded) {}
+    public record UnusableBackup(String target, String key, String reason, boolean shredded) {}
 
     /**
      * What became of the lost node's targets, by name.
@@ -45,11 +45,11 @@ public record RestoreReport(ClusterId cluster, Owner owner, Optional<String> nam
      * @param plainSettings the unencrypted target that the namespace came from, although the named one is encrypted
     * @param emptied those that hold objects, but no backup
      */
-    public record Reach(Map<String, Owner> fenced, Map<String, String> unread, Map<String, ClusterId> lost,
+    public record TargetOutcomes(Map<String, Owner> fenced, Map<String, String> unread, Map<String, ClusterId> lost,
             List<ClusterId> formerOwners, Optional<String> plainSettings, List<String> emptied) {}
 
     /** Returns when the namespace backup was made. */
     public Optional<Instant> settingsAsOf() {
-        return namespace.map(CloudKey::new).flatMap(BackupName::of).map(BackupName::made);
+        return namespace.map(CloudKey::new).flatMap(BackupName::of).map(BackupName::createdAt);
     }
 }

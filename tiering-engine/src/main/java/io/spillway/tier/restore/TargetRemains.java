@@ -48,10 +48,10 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
     private static final Duration UPLOAD_MARGIN = Duration.ofDays(7);
 
     private interface TargetWork {
-        void in(Target target) throws CloudException, IOException;
+        void runOn(Target target) throws CloudException, IOException;
     }
 
-    private void inEach(TargetWork work) throws IOException {
+    private void forEachTarget(TargetWork work) throws IOException {
         for (String name : targets.names()) {
             // Targets of the default namespace back up all namespaces.
             if (!NamespaceName.DEFAULT.contains(name) && !bucket.name().namespace().contains(name)) {
@@ -60,8 +60,8 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
             Optional<Target> target = targets.find(name);
             try {
                 if (target.isPresent()) {
-                    target.get().ownership().prove();
-                    work.in(target.get());
+                    target.get().ownership().verify();
+                    work.runOn(target.get());
                 } else if (targets.findReadOnly(name).isEmpty()) {
                     problems.unreachable("target " + name + " cannot be opened");
                 }
@@ -72,28 +72,28 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
     }
 
     private List<StoredBackups.Entry> backups(Target target) throws CloudException {
-        return StoredBackups.in(target.store(), BackupKeys.folder(cluster, bucket.ref())).all();
+        return StoredBackups.list(target.store(), BackupKeys.folder(cluster, bucket.ref())).all();
     }
 
     @Override
     public Optional<Instant> fetchBackup(Path scratch, BackupFiles files) throws IOException {
         NavigableSet<Instant> taken = new TreeSet<>();
-        inEach(target -> {
+        forEachTarget(target -> {
             List<StoredBackups.Entry> backups = backups(target);
             if (backups.isEmpty()
-                    || (taken.ceiling(backups.getFirst().name().made()) != null && !files.lacksInline())) {
+                    || (taken.ceiling(backups.getFirst().name().createdAt()) != null && !files.lacksInline())) {
                 return;
             }
             var reader = new BackupReader(target, BackupDownloads::download, scratch,
-                    target.keys().of(bucket.account()).isPresent()
+                    target.keys().keyForAccount(bucket.account()).isPresent()
                             ? Restore.PlainBackups.REFUSED
                             : Restore.PlainBackups.TRUSTED,
                     files::merge,
                     unusable -> problems.skipped("backup " + unusable.key() + " is unusable: " + unusable.reason()));
             try {
-                var _ = reader.first(backups, (file, _, made) -> {
+                var _ = reader.readNewestUsable(backups, (file, _, made) -> {
                     if (taken.ceiling(made) == null) {
-                        files.take(file);
+                        files.acceptBackup(file);
                         taken.add(made);
                     } else {
                         files.fillInline(file);
@@ -109,8 +109,8 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
 
     @Override
     public void scanPacks(Instant since, Consumer<Packed> found) throws IOException {
-        inEach(target -> eachPack(target, since, (stored, bytes) -> {
-            RemoteObject pack = target.remote(target.store().recorded(stored.ref().ref()), stored.length(), "00000000");
+        forEachTarget(target -> forEachPack(target, since, (stored, bytes) -> {
+            RemoteObject pack = target.toRemoteObject(target.store().recorded(stored.ref().ref()), stored.length(), "00000000");
             for (PackLayout.Entry entry : PackReader.open(bytes).entries()) {
                 PackIdentity is = entry.identity();
                 found.accept(new Packed(is.key(), is.version(), is.metachunk(), is.length(), is.blocksDigest(),
@@ -120,10 +120,10 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
     }
 
     private interface PackWork {
-        void with(Listing.Stored stored, PackBytes bytes) throws CloudException, IOException;
+        void accept(Listing.Stored stored, PackBytes bytes) throws CloudException, IOException;
     }
 
-    private void eachPack(Target target, Instant since, PackWork work) throws CloudException, IOException {
+    private void forEachPack(Target target, Instant since, PackWork work) throws CloudException, IOException {
         String firstDay = LocalDate.ofInstant(since.minus(UPLOAD_MARGIN), ZoneOffset.UTC).toString().replace('-', '/');
         Optional<ListCursor> at = Optional.of(ListCursor.START);
         while (at.isPresent()) {
@@ -136,34 +136,34 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
                         name -> name.day().compareTo(firstDay) >= 0
                                 && name.keyId().filter(target.keys()::isDestroyed).isEmpty())
                         .isPresent()) {
-                    ifOwn(target, stored, work);
+                    visitIfInBucket(target, stored, work);
                 }
             }
             at = page.next();
         }
     }
 
-    private void ifOwn(Target target, Listing.Stored stored, PackWork work) throws CloudException {
+    private void visitIfInBucket(Target target, Listing.Stored stored, PackWork work) throws CloudException {
         try {
             PackBytes bytes = new RemotePack(target, stored.ref(), stored.length());
             PackIdentity first = PackReader.firstIdentity(bytes);
             if (first.account().equals(bucket.account()) && first.container().equals(bucket.name())
-                    && !(first.version().written().isBefore(bucket.created())
+                    && !(first.version().writtenAt().isBefore(bucket.created())
                             && stored.modified().isBefore(bucket.created()))) {
-                work.with(stored, bytes);
+                work.accept(stored, bytes);
             }
         } catch (CloudException | IOException e) {
-            if (reason(e) instanceof CloudException.Unavailable away) {
+            if (unwrapCause(e) instanceof CloudException.Unavailable away) {
                 throw away;
             }
-            if (!(reason(e) instanceof CloudException.NotFound)) {
+            if (!(unwrapCause(e) instanceof CloudException.NotFound)) {
                 problems.skipped("pack " + stored.key() + " in target " + target.name() + " may be this bucket's: "
                         + e.getMessage());
             }
         }
     }
 
-    private static Throwable reason(Exception failure) {
+    private static Throwable unwrapCause(Exception failure) {
         return failure instanceof IOException && failure.getCause() instanceof CloudException cause ? cause : failure;
     }
 
@@ -176,10 +176,10 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
             var identity = new PackIdentity(cluster, bucket.account(), bucket.name(), packed.key(), packed.version(),
                     packed.index(),
                     packed.index() + 1, packed.length(), packed.digest(), packed.stored());
-            PackReader.copy(new RemotePack(target, target.exact(packed.pack()), packed.pack().length()),
+            PackReader.copy(new RemotePack(target, target.exactRef(packed.pack()), packed.pack().length()),
                     new PackLayout.Entry(identity, 0, packed.offset(), 0), out);
         } catch (CloudException | IOException e) {
-            throw e instanceof MalformedPackException || reason(e) instanceof CloudException.Corrupt
+            throw e instanceof MalformedPackException || unwrapCause(e) instanceof CloudException.Corrupt
                     ? new ObjectStoreException.Damaged(where + e.getMessage(), e)
                     : new ObjectStoreException.Unavailable(where + e.getMessage(), Duration.ofMinutes(1), e);
         }
@@ -187,14 +187,14 @@ public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bu
 
     @Override
     public void remove(List<RemoteObject> objects) throws IOException {
-        inEach(target -> delete(target,
-                objects.stream().flatMap(object -> target.own(object).stream()).map(target::exact).toList()));
+        forEachTarget(target -> delete(target,
+                objects.stream().flatMap(object -> target.resolve(object).stream()).map(target::exactRef).toList()));
     }
 
     @Override
-    public void removeRest() throws IOException {
-        inEach(target -> eachPack(target, bucket.created(), (stored, _) -> delete(target, List.of(stored.ref()))));
-        inEach(target -> delete(target, backups(target).stream().map(StoredBackups.Entry::ref).toList()));
+    public void removePacksAndBackups() throws IOException {
+        forEachTarget(target -> forEachPack(target, bucket.created(), (stored, _) -> delete(target, List.of(stored.ref()))));
+        forEachTarget(target -> delete(target, backups(target).stream().map(StoredBackups.Entry::ref).toList()));
     }
 
     private void delete(Target target, List<ExactRef> refs) throws CloudException {

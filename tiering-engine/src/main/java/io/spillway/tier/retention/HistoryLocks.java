@@ -39,16 +39,16 @@ public final class HistoryLocks {
     /** This bounds a bucket's locked backups, which each round must list. */
     private static final int BACKUPS_PER_HISTORY = 168;
     /** This margin lets an extension finish before any lock becomes shorter than the history period. */
-    private static final Duration LEEWAY = Duration.ofHours(6);
+    private static final Duration EXTENSION_MARGIN = Duration.ofHours(6);
     /** Older packs are left to the background, so that the first round after a start need not ask for every pack. */
-    private static final Duration RECENT = Duration.ofHours(1);
+    private static final Duration RECENT_PACK_AGE = Duration.ofHours(1);
     /** The online classes that bill at least 30 days. Azure's Cool and Cold have these names too. */
     private static final Set<String> INFREQUENT_ACCESS = Set.of("STANDARD_IA", "ONEZONE_IA", "GLACIER_IR");
     private static final Logger LOG = LoggerFactory.getLogger(HistoryLocks.class);
 
     private final ProtectedBuckets buckets;
     private final RemoteObjects objects;
-    private final ContainerBackups recorded;
+    private final ContainerBackups backupRecords;
     private final BackupMaker backups;
     private final TargetCircuitBreaker breaker;
     private final AlarmBook alarms;
@@ -64,22 +64,22 @@ public final class HistoryLocks {
         }
     }
 
-    private record LockedBackup(RemoteObject object, Instant at, Instant until) {}
+    private record LockedBackup(RemoteObject object, Instant at, Instant lockExpiry) {}
 
     private final class Progress {
         private final RestoreSet set = new RestoreSet(locks, backups, clock);
-        private final Instant recent = clock.instant().minus(RECENT);
+        private final Instant recent = clock.instant().minus(RECENT_PACK_AGE);
         private Optional<Held> lastPack = Optional.empty();
         private Optional<LockedBackup> backup = Optional.empty();
         /** All live packs are locked until this time. */
-        private volatile Instant extended = Instant.MIN;
+        private volatile Instant lockedUntil = Instant.MIN;
     }
 
-    public HistoryLocks(ProtectedBuckets buckets, RemoteObjects objects, ContainerBackups recorded, BackupMaker backups,
+    public HistoryLocks(ProtectedBuckets buckets, RemoteObjects objects, ContainerBackups backupRecords, BackupMaker backups,
             TargetCircuitBreaker breaker, AlarmBook alarms, InstantSource clock) {
         this.buckets = buckets;
         this.objects = objects;
-        this.recorded = recorded;
+        this.backupRecords = backupRecords;
         this.backups = backups;
         this.breaker = breaker;
         this.alarms = alarms;
@@ -99,19 +99,19 @@ public final class HistoryLocks {
             try {
                 lockNew(bucket.get());
             } catch (CloudException.AccessDenied | CloudException.Refused e) {
-                refused(bucket.get(), e);
+                reportRefusal(bucket.get(), e);
                 throw e;
             }
         }
     }
 
     /** Extends the locks that are due, and locks what no round has: merged packs, and an idle bucket's last backup. For one thread. */
-    public synchronized void look() throws ObjectStoreException {
-        List<Bucket> locking = buckets.led(Protection::lock);
+    public synchronized void maintainLocks() throws ObjectStoreException {
+        List<Bucket> locking = buckets.ledByThisNode(Protection::lock);
         Set<Key> keys = locking.stream().map(Key::new).collect(Collectors.toSet());
         progress.keySet().stream().filter(key -> !keys.contains(key)).forEach(key -> alarms.clear(key.subject()));
         progress.keySet().retainAll(keys);
-        locks.forgetEnded();
+        locks.evictExpired();
         for (Bucket bucket : locking) {
             try {
                 if (breaker.admits(bucket.target())) {
@@ -120,9 +120,9 @@ public final class HistoryLocks {
                     alarms.clear(new Key(bucket).subject());
                 }
             } catch (CloudException.AccessDenied | CloudException.Refused e) {
-                refused(bucket, e);
+                reportRefusal(bucket, e);
             } catch (CloudException e) {
-                breaker.failed(bucket.target(), e);
+                breaker.recordFailure(bucket.target(), e);
             } catch (ObjectStoreException | IOException e) {
                 LOG.warn("Bucket {} is not locked in its target yet; retrying: {}", bucket.entry().name(),
                         e.getMessage());
@@ -133,11 +133,11 @@ public final class HistoryLocks {
     /** When the lock on a pack of a locking bucket ends. Empty if it has ended, or the target does not tell. */
     public Optional<Instant> lockedUntil(ContainerRef container, RemoteObject pack) throws ObjectStoreException {
         Optional<Target> target = buckets.find(container).filter(bucket -> bucket.protection().lock())
-                .map(Bucket::target).filter(found -> found.own(pack).equals(Optional.of(pack)));
+                .map(Bucket::target).filter(found -> found.resolve(pack).equals(Optional.of(pack)));
         try {
             return target.isEmpty()
                     ? Optional.empty()
-                    : target.get().store().recorded(target.get().exact(pack).ref()).lockedUntil()
+                    : target.get().store().recorded(target.get().exactRef(pack).ref()).lockedUntil()
                             .filter(end -> end.isAfter(clock.instant()) && !end.equals(Instant.MAX));
         } catch (CloudException _) {
             // The removal meets the same fault, and reports it.
@@ -145,16 +145,16 @@ public final class HistoryLocks {
         }
     }
 
-    private void refused(Bucket bucket, CloudException reason) {
+    private void reportRefusal(Bucket bucket, CloudException reason) {
         alarms.raise(new Key(bucket).subject(), "cannot be set, so the target's credentials can destroy its copy."
                 + " docs/reference/targets.md lists the permissions that it needs: " + reason.getMessage());
     }
 
-    private Instant until(Bucket bucket) {
+    private Instant lockExpiry(Bucket bucket) {
         Protection protection = bucket.protection();
         long step = protection.lockExtension(INFREQUENT_ACCESS.contains(bucket.target().storageClass())).toSeconds();
         return Instant.ofEpochSecond((clock.instant().getEpochSecond() / step + 1) * step).plus(protection.history())
-                .plus(LEEWAY);
+                .plus(EXTENSION_MARGIN);
     }
 
     private Progress progress(Bucket bucket) {
@@ -163,10 +163,10 @@ public final class HistoryLocks {
 
     private void extend(Bucket bucket) throws ObjectStoreException, CloudException {
         Progress known = progress(bucket);
-        Instant until = until(bucket);
-        if (until.isAfter(known.extended)) {
+        Instant until = lockExpiry(bucket);
+        if (until.isAfter(known.lockedUntil)) {
             Optional<Held> _ = lockPacks(bucket, 0, pack -> pack.versions() > 0, until);
-            known.extended = until;
+            known.lockedUntil = until;
         }
     }
 
@@ -175,9 +175,9 @@ public final class HistoryLocks {
         Target target = bucket.target();
         Progress known = progress(bucket);
         synchronized (known) {
-            Instant until = until(bucket);
+            Instant until = lockExpiry(bucket);
             // Read the backup record before the packs, so that every pack it refers to gets locked.
-            Optional<Recorded> newest = recorded.recorded(container).stream()
+            Optional<Recorded> newest = backupRecords.latestBackups(container).stream()
                     .filter(backup -> backup.object().fingerprint().equals(target.fingerprint())).findFirst();
             // The id of the last pack is used again once that pack is gone.
             if (known.lastPack.isPresent() && !objects.find(container, known.lastPack.get().id()).map(Held::object)
@@ -189,9 +189,9 @@ public final class HistoryLocks {
                     pack -> last.isPresent() || (pack.versions() > 0 && pack.first().at().isAfter(known.recent)), until)
                     .or(() -> last);
             if (newest.isPresent() && isDue(known.backup, newest.get().object(), bucket.protection(), until)) {
-                target.ownership().prove();
-                known.set.cover(until);
-                known.set.require(0);
+                target.ownership().verify();
+                known.set.extendRetention(until);
+                known.set.requireBackupCovering(0);
                 if (!known.set.lock(target, bucket.entry().account(), newest)) {
                     throw new IOException("a backup was replaced before it could be locked");
                 }
@@ -202,7 +202,7 @@ public final class HistoryLocks {
 
     private boolean isDue(Optional<LockedBackup> last, RemoteObject newest, Protection protection, Instant until) {
         Duration interval = Duration.ofHours(Math.clamp(protection.history().toHours() / BACKUPS_PER_HISTORY, 1, 24));
-        return last.isEmpty() || until.isAfter(last.get().until())
+        return last.isEmpty() || until.isAfter(last.get().lockExpiry())
                 || (!last.get().object().equals(newest) && !last.get().at().plus(interval).isAfter(clock.instant()));
     }
 
@@ -211,19 +211,19 @@ public final class HistoryLocks {
             throws ObjectStoreException, CloudException {
         Target target = bucket.target();
         Optional<Held> last = Optional.empty();
-        List<Held> page = objects.page(bucket.entry().ref(), after, RemoteObjects.PAGE);
+        List<Held> page = objects.page(bucket.entry().ref(), after, RemoteObjects.PAGE_SIZE);
         while (!page.isEmpty()) {
-            List<RemoteObject> packs = page.stream().filter(wanted).flatMap(pack -> target.own(pack.object()).stream())
+            List<RemoteObject> packs = page.stream().filter(wanted).flatMap(pack -> target.resolve(pack.object()).stream())
                     .toList();
             if (!packs.isEmpty()) {
                 // A lock cannot be taken back, so none is set in a target that was taken over.
-                target.ownership().prove();
+                target.ownership().verify();
             }
             for (RemoteObject pack : packs) {
-                TargetLocks.Outcome _ = locks.lock(target, target.exact(pack), until);
+                TargetLocks.Outcome _ = locks.lock(target, target.exactRef(pack), until);
             }
             last = Optional.of(page.getLast());
-            page = objects.page(bucket.entry().ref(), page.getLast().id(), RemoteObjects.PAGE);
+            page = objects.page(bucket.entry().ref(), page.getLast().id(), RemoteObjects.PAGE_SIZE);
         }
         return last;
     }

@@ -34,7 +34,7 @@ final class RestoreSet {
     private final InstantSource clock;
     private Instant until = Instant.MIN;
     /** The change sequence that a locked backup must still cover; empty if the last one covers all locked packs. */
-    private OptionalLong wanted = OptionalLong.empty();
+    private OptionalLong requiredSequence = OptionalLong.empty();
     private boolean backupsDue;
     private boolean keysDue;
     private Optional<NamespaceBackup> namespace = Optional.empty();
@@ -48,13 +48,13 @@ final class RestoreSet {
     }
 
     /** Notes the retention of a locked pack. */
-    synchronized void cover(Instant retention) {
+    synchronized void extendRetention(Instant retention) {
         until = retention.isAfter(until) ? retention : until;
     }
 
     /** Records that packs were locked, which a backup must cover up to this change sequence. */
-    synchronized void require(long change) {
-        wanted = OptionalLong.of(Math.max(change, wanted.orElse(change)));
+    synchronized void requireBackupCovering(long change) {
+        requiredSequence = OptionalLong.of(Math.max(change, requiredSequence.orElse(change)));
         backupsDue = true;
         keysDue = true;
     }
@@ -74,21 +74,21 @@ final class RestoreSet {
     synchronized boolean lock(Target target, AccountName account, Optional<Recorded> newest)
             throws CloudException, ObjectStoreException, IOException {
         if (keysDue) {
-            List<ExactRef> keys = new ArrayList<>(target.keys().copiesFor(account));
+            List<ExactRef> keys = new ArrayList<>(target.keys().wrappedKeysFor(account));
             target.versions(TargetOwnership.MARKER).stream().findFirst().ifPresent(keys::add);
             for (ExactRef key : keys) {
                 Outcome _ = locks.lock(target, key, until);
             }
             keysDue = false;
         }
-        boolean knowsAll = wanted.isPresent() && newest.filter(one -> one.sequence() >= wanted.getAsLong()).isPresent();
+        boolean knowsAll = requiredSequence.isPresent() && newest.filter(one -> one.sequence() >= requiredSequence.getAsLong()).isPresent();
         if (newest.isPresent() && (backupsDue || knowsAll)) {
-            if (!lockChain(target, target.exact(newest.get().object()))
+            if (!lockChain(target, target.exactRef(newest.get().object()))
                     || !lockNamespace(target)) {
                 return false;
             }
             backupsDue = false;
-            wanted = knowsAll ? OptionalLong.empty() : wanted;
+            requiredSequence = knowsAll ? OptionalLong.empty() : requiredSequence;
         }
         return true;
     }
@@ -99,7 +99,7 @@ final class RestoreSet {
         boolean whole = true;
         if (parent.isPresent()) {
             String key = backup.key().value();
-            var chain = StoredBackups.in(target.store(), key.substring(0, key.lastIndexOf('/') + 1))
+            var chain = StoredBackups.list(target.store(), key.substring(0, key.lastIndexOf('/') + 1))
                     .chain(parent.get());
             whole = !chain.isEmpty();
             for (StoredBackups.Entry link : chain) {
@@ -113,7 +113,7 @@ final class RestoreSet {
     private boolean lockNamespace(Target target) throws CloudException, ObjectStoreException, IOException {
         Instant now = clock.instant();
         if (namespace.filter(last -> last.made().plus(NAMESPACE_RENEWAL).isAfter(now)).isEmpty()) {
-            namespace = Optional.of(new NamespaceBackup(target.exact(backups.backUpNamespace(target).object()), now));
+            namespace = Optional.of(new NamespaceBackup(target.exactRef(backups.backUpNamespace(target).object()), now));
         }
         if (locks.lock(target, namespace.orElseThrow().ref(), until) == Outcome.GONE) {
             namespace = Optional.empty();

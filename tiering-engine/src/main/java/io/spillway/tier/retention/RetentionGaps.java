@@ -44,12 +44,12 @@ public final class RetentionGaps {
      * Returns the gaps for objects already in targets. It queries those targets, and scans the buckets that use one
      * without object lock.
      */
-    public List<Gap> standing() throws ObjectStoreException {
+    public List<Gap> currentGaps() throws ObjectStoreException {
         List<Gap> gaps = new ArrayList<>();
         Map<String, Optional<Cause>> causes = new HashMap<>();
         for (ContainerEntry bucket : buckets.all()) {
-            for (String target : new TreeSet<>(objects.byTarget(bucket.ref()).keySet())) {
-                Optional<Cause> cause = causes.computeIfAbsent(target, name -> cause(name, locks::ask));
+            for (String target : new TreeSet<>(objects.usageByTarget(bucket.ref()).keySet())) {
+                Optional<Cause> cause = causes.computeIfAbsent(target, name -> findCause(name, locks::querySupport));
                 if (cause.isPresent() && holdsRetained(bucket.ref(), target)) {
                     gaps.add(new Gap(bucket.name().value(), target, "objects of bucket " + bucket.name()
                             + " under compliance retention are in target " + target + ", " + cause.get().why(),
@@ -61,13 +61,13 @@ public final class RetentionGaps {
     }
 
     /** Returns the gaps that moving these buckets to these targets or pairs would create. */
-    public List<Gap> planned(Set<String> bucketNames, Set<String> targetNames) throws ObjectStoreException {
+    public List<Gap> plannedGaps(Set<String> bucketNames, Set<String> targetNames) throws ObjectStoreException {
         List<ContainerEntry> locking = targetNames.isEmpty()
                 ? List.of()
                 : buckets.all().stream().filter(bucket -> bucketNames.contains(bucket.name().value())).toList();
         List<Gap> gaps = new ArrayList<>();
         for (String target : locking.isEmpty() ? Set.<String>of() : new TreeSet<>(targetNames)) {
-            cause(target, locks::support).ifPresent(cause -> locking.forEach(bucket -> gaps.add(new Gap(
+            findCause(target, locks::support).ifPresent(cause -> locking.forEach(bucket -> gaps.add(new Gap(
                     bucket.name().value(), target, "bucket " + bucket.name() + " has object lock, and its objects under"
                             + " compliance retention would move to target " + target + ", " + cause.why(),
                     cause.remedy()))));
@@ -76,13 +76,13 @@ public final class RetentionGaps {
     }
 
     /** Why {@code protect: { lock: true }} would not work with this target, and what to do. Asks the target. */
-    public Optional<String> cannotLock(String target) {
-        return cause(target, locks::ask).map(cause -> "\"lock: true\" cannot protect objects in target " + target + ", "
+    public Optional<String> whyLockUnavailable(String target) {
+        return findCause(target, locks::querySupport).map(cause -> "\"lock: true\" cannot protect objects in target " + target + ", "
                 + cause.why() + "; " + cause.remedy() + ", or leave \"lock\" out");
     }
 
     private boolean holdsRetained(ContainerRef container, String target) throws ObjectStoreException {
-        RemoteObjects.RetainedWalk walk = objects.retained(container);
+        RemoteObjects.RetainedWalk walk = objects.scanRetained(container);
         for (var page = walk.next(); page.isPresent(); page = walk.next()) {
             if (page.get().keySet().stream().anyMatch(pack -> pack.target().equals(target))) {
                 return true;
@@ -91,23 +91,23 @@ public final class RetentionGaps {
         return false;
     }
 
-    private interface Question {
-        CloudRetention.ObjectLockSupport ask(Target target) throws CloudException;
+    private interface LockSupportQuery {
+        CloudRetention.ObjectLockSupport query(Target target) throws CloudException;
     }
 
     /**
      * Returns why a target does not lock objects, or empty if it or one member of its pair does. It is also empty for
      * the other site's target, which that site locks.
      */
-    private Optional<Cause> cause(String name, Question question) {
+    private Optional<Cause> findCause(String name, LockSupportQuery query) {
         List<Optional<Cause>> causes = targets.find(name).stream().flatMap(target -> target.members().stream())
-                .map(member -> cause(member, question)).toList();
+                .map(member -> findCause(member, query)).toList();
         return causes.isEmpty() || causes.contains(Optional.<Cause>empty()) ? Optional.empty() : causes.getFirst();
     }
 
-    private static Optional<Cause> cause(Target target, Question question) {
+    private static Optional<Cause> findCause(Target target, LockSupportQuery query) {
         try {
-            return switch (question.ask(target)) {
+            return switch (query.query(target)) {
                 case AVAILABLE -> Optional.empty();
                 case NOT_ENABLED -> Optional.of(new Cause(
                         "which has no object lock: anyone with write access can destroy them",

@@ -47,14 +47,14 @@ public final class RetentionKeeper {
     /** Once in this many passes, all buckets are checked for object lock. */
     private static final int DISCOVER_EVERY = 20;
     /** The pause after a bucket's scan is this many times its duration. */
-    private static final int REST = 20;
-    private static final int CONTAINERS = 100;
+    private static final int PAUSE_FACTOR = 20;
+    private static final int CONTAINER_PAGE_SIZE = 100;
     /** A scan sees each pack many times, so it collects retentions for this many packs before setting any. */
-    private static final int GATHERED = 10_000;
+    private static final int LOCK_BATCH_SIZE = 10_000;
     /** Locked backups pile up, so a release must free this many times the size of the backup that it needs. */
     private static final int LOCKED_BACKUP_WEIGHT = 16;
     /** This many refusals in a row point to the credentials, and further requests would only cost money. */
-    private static final int REFUSALS_IN_A_ROW = 20;
+    private static final int MAX_CONSECUTIVE_REFUSALS = 20;
     private static final Logger LOG = LoggerFactory.getLogger(RetentionKeeper.class);
 
     private final Directory directory;
@@ -66,24 +66,24 @@ public final class RetentionKeeper {
     private final TargetLocks locks;
     /** The buckets with object lock. */
     private final Map<ContainerRef, Bucket> buckets = new ConcurrentHashMap<>();
-    private long looks;
+    private long passCount;
 
     /** The metadata that retention reads. */
     public record Directory(Candidates candidates, RemoteObjects objects, ContainerBackups backups,
             FormatLevels levels, Peers peers) {}
 
     /** The change sequence, and each target's latest lock date, that the last complete scan covered. */
-    private record Walked(long change, Map<String, Instant> targets) {}
+    private record ScanCoverage(long change, Map<String, Instant> targets) {}
 
     private final class Bucket {
         /** The restore sets, by target fingerprint. */
         private final Map<String, RestoreSet> sets = new ConcurrentHashMap<>();
         /** The targets that have refused a lock since the last walk began, by name. */
         private final Set<String> refused = ConcurrentHashMap.newKeySet();
-        private Optional<Walked> walked = Optional.empty();
-        private long restsUntil = System.nanoTime();
+        private Optional<ScanCoverage> lastScan = Optional.empty();
+        private long nextScanNanos = System.nanoTime();
 
-        RestoreSet in(Target target) {
+        RestoreSet restoreSetFor(Target target) {
             return sets.computeIfAbsent(target.fingerprint(), _ -> new RestoreSet(locks, backups, clock));
         }
     }
@@ -101,7 +101,7 @@ public final class RetentionKeeper {
 
     /** Where retention is not carried into a target. */
     public RetentionGaps gaps() {
-        return new RetentionGaps(directory.objects(), targets, locks, () -> locking(_ -> true));
+        return new RetentionGaps(directory.objects(), targets, locks, () -> bucketsWithObjectLock(_ -> true));
     }
 
     /** Locks are irreversible, so none is set while a downgrade to the previous release is possible. */
@@ -133,7 +133,7 @@ public final class RetentionKeeper {
      * @param packs committed intents by their remote object
      * @throws CloudException if the target does not answer; then the local bytes have to stay
      */
-    public void protect(ContainerRef container, Target target, Map<RemoteObject, List<Intent>> packs)
+    public void lockBeforeRelease(ContainerRef container, Target target, Map<RemoteObject, List<Intent>> packs)
             throws CloudException, ObjectStoreException, IOException {
         List<Target> members = lockingMembers(container, target);
         if (members.isEmpty()) {
@@ -149,53 +149,53 @@ public final class RetentionKeeper {
         }
         Bucket bucket = buckets.computeIfAbsent(container, _ -> new Bucket());
         for (Target member : members) {
-            bucket.in(member).cover(Collections.max(retained.values()));
-            bucket.in(member).require(0);
+            bucket.restoreSetFor(member).extendRetention(Collections.max(retained.values()));
+            bucket.restoreSetFor(member).requireBackupCovering(0);
             lock(container, bucket, member, retained, 0);
         }
     }
 
     /** Walks the buckets with object lock that have changed. For one thread. */
-    public void look() throws ObjectStoreException {
+    public void updateLocks() throws ObjectStoreException {
         if (!isEnabled()) {
             return;
         }
-        if (looks++ % DISCOVER_EVERY == 0) {
-            discover();
+        if (passCount++ % DISCOVER_EVERY == 0) {
+            discoverBuckets();
         }
-        List<Target> lockable = buckets.isEmpty() ? List.of() : lockable();
+        List<Target> lockable = buckets.isEmpty() ? List.of() : lockableTargets();
         if (lockable.isEmpty()) {
             return;
         }
         for (Map.Entry<ContainerRef, Bucket> bucket : buckets.entrySet()) {
             try {
-                look(bucket.getKey(), bucket.getValue(), new ArrayList<>(lockable));
+                updateLocks(bucket.getKey(), bucket.getValue(), new ArrayList<>(lockable));
             } catch (ObjectStoreException e) {
                 LOG.debug("retentions of bucket {} cannot be read now: {}", bucket.getKey(), e.getMessage());
             }
         }
     }
 
-    private void discover() throws ObjectStoreException {
-        locks.forgetEnded();
+    private void discoverBuckets() throws ObjectStoreException {
+        locks.evictExpired();
         List<ContainerRef> found = targets.names().stream().flatMap(name -> targets.find(name).stream())
                 .allMatch(target -> target.store().identity().isFolder())
                         ? List.of()
-                        : locking(bucket -> !directory.peers().isElsewhere(bucket)).stream().map(ContainerEntry::ref)
+                        : bucketsWithObjectLock(bucket -> !directory.peers().isLedElsewhere(bucket)).stream().map(ContainerEntry::ref)
                                 .toList();
         buckets.keySet().retainAll(new HashSet<>(found));
         found.forEach(container -> buckets.computeIfAbsent(container, _ -> new Bucket()));
         for (Bucket bucket : buckets.values()) {
             bucket.sets.values().forEach(RestoreSet::recheckKeys);
             if (!bucket.refused.isEmpty()) {
-                bucket.walked = Optional.empty();
+                bucket.lastScan = Optional.empty();
             }
         }
     }
 
-    private List<ContainerEntry> locking(Predicate<ContainerRef> wanted) throws ObjectStoreException {
+    private List<ContainerEntry> bucketsWithObjectLock(Predicate<ContainerRef> wanted) throws ObjectStoreException {
         List<ContainerEntry> locking = new ArrayList<>();
-        List<ContainerEntry> page = directory.candidates().containers(Optional.empty(), CONTAINERS);
+        List<ContainerEntry> page = directory.candidates().containers(Optional.empty(), CONTAINER_PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerEntry container : page.stream().filter(entry -> wanted.test(entry.ref())).toList()) {
                 try {
@@ -204,12 +204,12 @@ public final class RetentionKeeper {
                     LOG.debug("bucket {} cannot be read now: {}", container.name(), e.getMessage());
                 }
             }
-            page = directory.candidates().containers(Optional.of(page.getLast().name()), CONTAINERS);
+            page = directory.candidates().containers(Optional.of(page.getLast().name()), CONTAINER_PAGE_SIZE);
         }
         return locking;
     }
 
-    private List<Target> lockable() {
+    private List<Target> lockableTargets() {
         List<Target> lockable = new ArrayList<>();
         for (Target target : targets.names().stream().flatMap(name -> targets.find(name).stream())
                 .filter(target -> !target.store().identity().isFolder() && breaker.admits(target)).toList()) {
@@ -218,7 +218,7 @@ public final class RetentionKeeper {
                     lockable.add(target);
                 }
             } catch (CloudException e) {
-                breaker.failed(target, e);
+                breaker.recordFailure(target, e);
             }
         }
         return lockable;
@@ -229,17 +229,17 @@ public final class RetentionKeeper {
      *
      * @param lockable the targets to lock in; failed ones are removed from the list
      */
-    private void look(ContainerRef container, Bucket bucket, List<Target> lockable) throws ObjectStoreException {
+    private void updateLocks(ContainerRef container, Bucket bucket, List<Target> lockable) throws ObjectStoreException {
         long change = directory.objects().lastChangeIfLocking(container).orElse(0);
         long begun = System.nanoTime();
-        if (!bucket.walked.equals(walked(change, lockable)) && begun - bucket.restsUntil >= 0) {
+        if (!bucket.lastScan.equals(coverageOf(change, lockable)) && begun - bucket.nextScanNanos >= 0) {
             bucket.refused.clear();
             Map<RemoteObject, Instant> gathered = new HashMap<>();
-            RemoteObjects.RetainedWalk walk = directory.objects().retained(container);
+            RemoteObjects.RetainedWalk walk = directory.objects().scanRetained(container);
             for (var page = walk.next(); page.isPresent()
                     && !Thread.currentThread().isInterrupted(); page = walk.next()) {
                 page.get().forEach((pack, until) -> gathered.merge(pack, until, (a, b) -> a.isAfter(b) ? a : b));
-                if (gathered.size() >= GATHERED) {
+                if (gathered.size() >= LOCK_BATCH_SIZE) {
                     lockInAll(container, bucket, lockable, gathered, change);
                     gathered.clear();
                 }
@@ -248,33 +248,33 @@ public final class RetentionKeeper {
             directory.candidates().container(container).ifPresent(entry -> lockable.stream()
                     .filter(target -> !bucket.refused.contains(target.name()))
                     .forEach(target -> alarms.clear(subject(entry, target))));
-            bucket.walked = walked(change, lockable);
-            bucket.restsUntil = System.nanoTime() + REST * (System.nanoTime() - begun);
+            bucket.lastScan = coverageOf(change, lockable);
+            bucket.nextScanNanos = System.nanoTime() + PAUSE_FACTOR * (System.nanoTime() - begun);
         } else {
             // No scan is due, but an awaited backup may now be ready to lock.
             lockInAll(container, bucket, lockable, Map.of(), change);
         }
     }
 
-    private Optional<Walked> walked(long change, List<Target> targets) {
-        return Optional.of(new Walked(change,
-                targets.stream().collect(Collectors.toMap(Target::fingerprint, locks::horizon, (one, _) -> one))));
+    private Optional<ScanCoverage> coverageOf(long change, List<Target> targets) {
+        return Optional.of(new ScanCoverage(change,
+                targets.stream().collect(Collectors.toMap(Target::fingerprint, locks::latestLockDate, (one, _) -> one))));
     }
 
     private void lockInAll(ContainerRef container, Bucket bucket, List<Target> lockable,
             Map<RemoteObject, Instant> retained, long change) throws ObjectStoreException {
         for (Target target : List.copyOf(lockable)) {
             try {
-                if (retained.keySet().stream().anyMatch(pack -> target.own(pack).isPresent())) {
+                if (retained.keySet().stream().anyMatch(pack -> target.resolve(pack).isPresent())) {
                     // A lock cannot be taken back, so none is set in a target that was taken over.
-                    target.ownership().prove();
+                    target.ownership().verify();
                 }
                 lock(container, bucket, target, retained, change);
             } catch (IOException e) {
                 LOG.warn("Backups in target {} are not locked yet; retrying: {}", target.name(), e.getMessage());
                 lockable.remove(target);
             } catch (CloudException e) {
-                breaker.failed(target, e);
+                breaker.recordFailure(target, e);
                 lockable.remove(target);
             }
         }
@@ -293,17 +293,17 @@ public final class RetentionKeeper {
                     + " under compliance retention. docs/reference/targets.md lists the permissions that it needs: "
                     + reason.getMessage());
         };
-        RestoreSet set = bucket.in(target);
+        RestoreSet set = bucket.restoreSetFor(target);
         int refusals = 0;
         for (Map.Entry<RemoteObject, Instant> pack : retained.entrySet()) {
-            Optional<RemoteObject> own = target.own(pack.getKey());
-            if (own.isEmpty() || refusals == REFUSALS_IN_A_ROW) {
+            Optional<RemoteObject> own = target.resolve(pack.getKey());
+            if (own.isEmpty() || refusals == MAX_CONSECUTIVE_REFUSALS) {
                 continue;
             }
-            set.cover(pack.getValue());
+            set.extendRetention(pack.getValue());
             try {
-                if (locks.lock(target, target.exact(own.get()), pack.getValue()) == TargetLocks.Outcome.NEW) {
-                    set.require(change);
+                if (locks.lock(target, target.exactRef(own.get()), pack.getValue()) == TargetLocks.Outcome.NEW) {
+                    set.requireBackupCovering(change);
                 }
                 refusals = 0;
             } catch (CloudException.AccessDenied | CloudException.Refused e) {
@@ -325,7 +325,7 @@ public final class RetentionKeeper {
     }
 
     private Optional<Recorded> newestBackup(ContainerRef container, Target target) throws ObjectStoreException {
-        return directory.backups().recorded(container).stream()
+        return directory.backups().latestBackups(container).stream()
                 .filter(backup -> backup.object().fingerprint().equals(target.fingerprint())).findFirst();
     }
 }

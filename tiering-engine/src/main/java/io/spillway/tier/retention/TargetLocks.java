@@ -19,20 +19,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /** Sets locks in targets, and remembers them so that it need not ask again. The targets themselves are the only durable record. */
 final class TargetLocks {
     /** Enabling object lock on a target's bucket is noticed within this time. */
-    private static final Duration SUPPORT_VALID = Duration.ofMinutes(10);
+    private static final Duration SUPPORT_CACHE_TTL = Duration.ofMinutes(10);
     /** A target refuses a date that has passed by its own clock. */
-    private static final Duration SHORTEST = Duration.ofSeconds(5);
-    private static final Duration STEP = Duration.ofDays(365);
+    private static final Duration MIN_LOCK_DURATION = Duration.ofSeconds(5);
+    private static final Duration EXTENSION_STEP = Duration.ofDays(365);
     /** About 15 MiB, for 3 TiB in packs of the usual size. Beyond it, the target is asked for each further object at each walk. */
-    private static final int REMEMBERED = 200_000;
+    private static final int MAX_CACHED_LOCKS = 200_000;
 
     private final InstantSource clock;
     /** The cached object lock support, by target fingerprint. */
-    private final Map<String, Asked> support = new ConcurrentHashMap<>();
+    private final Map<String, CachedSupport> support = new ConcurrentHashMap<>();
     /** Maps a 64-bit digest of an object's exact name to the end of its lock, in milliseconds. */
     private final Map<Long, Long> locked = new ConcurrentHashMap<>();
 
-    private record Asked(ObjectLockSupport support, Instant at) {}
+    private record CachedSupport(ObjectLockSupport support, Instant at) {}
 
     TargetLocks(InstantSource clock) {
         this.clock = clock;
@@ -40,13 +40,13 @@ final class TargetLocks {
 
     /** Returns the target's object lock support, from the cache if it is fresh. */
     ObjectLockSupport support(Target target) throws CloudException {
-        Asked known = support.get(target.fingerprint());
-        return known != null && known.at().plus(SUPPORT_VALID).isAfter(clock.instant()) ? known.support() : ask(target);
+        CachedSupport known = support.get(target.fingerprint());
+        return known != null && known.at().plus(SUPPORT_CACHE_TTL).isAfter(clock.instant()) ? known.support() : querySupport(target);
     }
 
-    ObjectLockSupport ask(Target target) throws CloudException {
+    ObjectLockSupport querySupport(Target target) throws CloudException {
         ObjectLockSupport answer = target.store().objectLock();
-        support.put(target.fingerprint(), new Asked(answer, clock.instant()));
+        support.put(target.fingerprint(), new CachedSupport(answer, clock.instant()));
         return answer;
     }
 
@@ -58,19 +58,19 @@ final class TargetLocks {
     }
 
     /** The latest date that the target takes. It moves in steps, so that locks are extended once a year and not at each walk. */
-    Instant horizon(Target target) {
+    Instant latestLockDate(Target target) {
         long now = clock.instant().getEpochSecond();
         // Subtract a day to allow for clock skew.
         return target.store().longestLock()
-                .map(longest -> Instant.ofEpochSecond(now - now % STEP.toSeconds()).plus(longest.minusDays(1)))
+                .map(longest -> Instant.ofEpochSecond(now - now % EXTENSION_STEP.toSeconds()).plus(longest.minusDays(1)))
                 .orElse(Instant.MAX);
     }
 
-    /** Makes sure that the object is locked until this instant, or until the {@link #horizon} if that is earlier. */
+    /** Makes sure that the object is locked until this instant, or until the {@link #latestLockDate} if that is earlier. */
     Outcome lock(Target target, ExactRef ref, Instant wanted) throws CloudException {
-        Instant until = Collections.min(List.of(wanted, horizon(target)));
+        Instant until = Collections.min(List.of(wanted, latestLockDate(target)));
         long name = UUID.nameUUIDFromBytes((target.fingerprint() + ref).getBytes(UTF_8)).getLeastSignificantBits();
-        if (until.isBefore(clock.instant().plus(SHORTEST))
+        if (until.isBefore(clock.instant().plus(MIN_LOCK_DURATION))
                 || locked.getOrDefault(name, Long.MIN_VALUE) >= until.toEpochMilli()) {
             return Outcome.UNCHANGED;
         }
@@ -80,14 +80,14 @@ final class TargetLocks {
         } catch (CloudException.NotFound _) {
             return Outcome.GONE;
         }
-        if (locked.size() < REMEMBERED || locked.containsKey(name)) {
+        if (locked.size() < MAX_CACHED_LOCKS || locked.containsKey(name)) {
             locked.merge(name, until.toEpochMilli(), Math::max);
             return Outcome.NEW;
         }
         return changed ? Outcome.NEW : Outcome.UNCHANGED;
     }
 
-    void forgetEnded() {
+    void evictExpired() {
         long now = clock.millis();
         locked.values().removeIf(until -> until < now);
     }

@@ -19,9 +19,9 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Expiry.Due;
 import io.spillway.cluster.api.transition.Expiry.Result;
-import io.spillway.cluster.api.transition.SiteCopies;
-import io.spillway.cluster.api.transition.SiteCopies.Answer;
-import io.spillway.cluster.api.transition.SiteCopies.Copy;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier.Answer;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier.Copy;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
@@ -34,26 +34,26 @@ import io.spillway.policy.fact.Facts;
  */
 public final class Expirer {
     private final Expiry expiry;
-    private final SiteCopies copies;
+    private final SiteReplicaVerifier copies;
     private final Function<String, Optional<PolicyVersion>> newest;
     private final InstantSource time;
-    private final Consumer<ContainerEntry> braked;
+    private final Consumer<ContainerEntry> brakeListener;
     private final PolicyVersion policy;
-    private final Map<By, List<Judged>> page = new LinkedHashMap<>();
+    private final Map<ExpiryRule, List<DueVersion>> page = new LinkedHashMap<>();
     /** The versions in the current bucket that the deletion brake holds. */
     private long waiting;
-    private boolean asked;
+    private boolean attemptedExpiry;
     /** The versions in the current bucket that wait for a site replica, counted by rule and reason. */
-    private final Map<String, Long> withoutCopy = new LinkedHashMap<>();
+    private final Map<String, Long> missingReplicas = new LinkedHashMap<>();
 
     /**
      * An expiry rule.
      *
      * @param site the site that must hold a replica first
      */
-    private record By(String rule, Optional<String> site) {}
+    private record ExpiryRule(String rule, Optional<String> site) {}
 
-    private record Judged(Candidate version, Facts facts) {
+    private record DueVersion(Candidate version, Facts facts) {
         Due due() {
             return new Due(version.generation().key(), version.generation().version(), facts.place().number(),
                     version.touched());
@@ -61,26 +61,26 @@ public final class Expirer {
     }
 
     /** Receives the results of each page. */
-    interface Told {
-        void expired(String rule, long versions);
+    interface ExpiryListener {
+        void onExpired(String rule, long versions);
 
         /** The version stays, since no other site is known to have it. */
-        void withoutCopy(Candidate version, Facts facts);
+        void onMissingReplica(Candidate version, Facts facts);
     }
 
     /**
      * @param copies the site replicas that rules may require
      * @param newest returns a policy's current version
      * @param time the directory's monotonic time; nothing expires early by it
-     * @param braked notified of each bucket whose deletion brake may have changed
+     * @param brakeListener notified of each bucket whose deletion brake may have changed
      */
-    public Expirer(Expiry expiry, SiteCopies copies, Function<String, Optional<PolicyVersion>> newest,
-            InstantSource time, Consumer<ContainerEntry> braked, PolicyVersion policy) {
+    public Expirer(Expiry expiry, SiteReplicaVerifier copies, Function<String, Optional<PolicyVersion>> newest,
+            InstantSource time, Consumer<ContainerEntry> brakeListener, PolicyVersion policy) {
         this.expiry = expiry;
         this.copies = copies;
         this.newest = newest;
         this.time = time;
-        this.braked = braked;
+        this.brakeListener = brakeListener;
         this.policy = policy;
     }
 
@@ -97,27 +97,27 @@ public final class Expirer {
     }
 
     void add(Candidate version, Facts facts, String rule, Action.Expire then) {
-        page.computeIfAbsent(new By(rule, then.requires()), _ -> new ArrayList<>()).add(new Judged(version, facts));
+        page.computeIfAbsent(new ExpiryRule(rule, then.requires()), _ -> new ArrayList<>()).add(new DueVersion(version, facts));
     }
 
     /**
      * Expires the queued versions, rule by rule.
      *
-     * @param goesOn checked while another site verifies its replicas, which may be slow
+     * @param shouldContinue checked while another site verifies its replicas, which may be slow
      * @return whether nothing was left for a later run
      */
-    boolean expire(ContainerEntry container, BooleanSupplier goesOn, Told told) throws ObjectStoreException {
+    boolean expire(ContainerEntry container, BooleanSupplier shouldContinue, ExpiryListener listener) throws ObjectStoreException {
         if (page.isEmpty()) {
             return true;
         }
-        asked = true;
+        attemptedExpiry = true;
         boolean done = isInForce();
-        for (Map.Entry<By, List<Judged>> due : done ? page.entrySet() : Set.<Map.Entry<By, List<Judged>>>of()) {
-            By by = due.getKey();
+        for (Map.Entry<ExpiryRule, List<DueVersion>> due : done ? page.entrySet() : Set.<Map.Entry<ExpiryRule, List<DueVersion>>>of()) {
+            ExpiryRule by = due.getKey();
             if (by.site().isPresent()) {
-                done &= expireCopied(container, by, by.site().get(), due.getValue(), goesOn, told);
+                done &= expireReplicated(container, by, by.site().get(), due.getValue(), shouldContinue, listener);
             } else {
-                long _ = expire(container, by, Optional.empty(), due.getValue(), told);
+                long _ = expire(container, by, Optional.empty(), due.getValue(), listener);
             }
         }
         page.clear();
@@ -125,43 +125,43 @@ public final class Expirer {
     }
 
     /** Expires versions, and returns how many expired. */
-    private long expire(ContainerEntry container, By by, Optional<String> keeper, List<Judged> due, Told told)
+    private long expire(ContainerEntry container, ExpiryRule by, Optional<String> keeper, List<DueVersion> due, ExpiryListener listener)
             throws ObjectStoreException {
         Result result = waiting > 0
                 ? new Result(0, due.size())
                 : expiry.expire(container.ref(), new Expiry.ByRule(policy.policy().name(), policy.number(), by.rule(),
-                        policy.policy().brake(), keeper), due.stream().map(Judged::due).toList());
-        told.expired(by.rule(), result.expired());
+                        policy.policy().brake(), keeper), due.stream().map(DueVersion::due).toList());
+        listener.onExpired(by.rule(), result.expired());
         waiting += result.waiting();
         return result.expired();
     }
 
     /** Expires each group as soon as its site replicas are verified, because waiting would make that result stale. */
-    private boolean expireCopied(ContainerEntry container, By by, String site, List<Judged> due, BooleanSupplier goesOn,
-            Told told) throws ObjectStoreException {
+    private boolean expireReplicated(ContainerEntry container, ExpiryRule by, String site, List<DueVersion> due, BooleanSupplier shouldContinue,
+            ExpiryListener listener) throws ObjectStoreException {
         boolean done = true;
-        List<Judged> left = due;
+        List<DueVersion> left = due;
         long read = 0;
-        while (!left.isEmpty() && waiting == 0 && goesOn.getAsBoolean()) {
-            switch (copies.look(site, container.ref(), left.stream().map(each -> each.version().generation()).toList(),
+        while (!left.isEmpty() && waiting == 0 && shouldContinue.getAsBoolean()) {
+            switch (copies.verifyReplicas(site, container.ref(), left.stream().map(each -> each.version().generation()).toList(),
                     read)) {
                 case Answer.Wait(String reason) -> {
-                    left.forEach(each -> keep(by, reason, each, told));
+                    left.forEach(each -> recordMissingReplica(by, reason, each, listener));
                     return false;
                 }
-                case Answer.Looked looked -> {
-                    List<Judged> copied = new ArrayList<>();
+                case Answer.Checked looked -> {
+                    List<DueVersion> copied = new ArrayList<>();
                     for (int i = 0; i < looked.copies().size(); i++) {
                         if (looked.copies().get(i) == Copy.WHOLE) {
                             copied.add(left.get(i));
                         } else {
-                            keep(by, looked.copies().get(i).at(site), left.get(i), told);
+                            recordMissingReplica(by, looked.copies().get(i).describeAtSite(site), left.get(i), listener);
                             done = false;
                         }
                     }
                     // Fewer expire if the versions have changed, or the bucket is being sent to that site again.
                     done &= copied.isEmpty()
-                            || expire(container, by, Optional.of(looked.keeper()), copied, told) == copied.size();
+                            || expire(container, by, Optional.of(looked.keeper()), copied, listener) == copied.size();
                     left = left.subList(looked.copies().size(), left.size());
                     read = looked.read();
                 }
@@ -171,9 +171,9 @@ public final class Expirer {
         return done && left.isEmpty();
     }
 
-    private void keep(By by, String reason, Judged version, Told told) {
-        withoutCopy.merge("due by rule \"" + by.rule() + "\" and stay: " + reason, 1L, Long::sum);
-        told.withoutCopy(version.version(), version.facts());
+    private void recordMissingReplica(ExpiryRule by, String reason, DueVersion version, ExpiryListener listener) {
+        missingReplicas.merge("due by rule \"" + by.rule() + "\" and stay: " + reason, 1L, Long::sum);
+        listener.onMissingReplica(version.version(), version.facts());
     }
 
     /** Returns whether this policy version is still current. A newer one may decide differently, in the next run. */
@@ -182,32 +182,32 @@ public final class Expirer {
     }
 
     /** Starts a bucket, discarding anything left from a failed one. */
-    void enter() {
+    void beginBucket() {
         page.clear();
-        withoutCopy.clear();
+        missingReplicas.clear();
         waiting = 0;
-        asked = false;
+        attemptedExpiry = false;
     }
 
     /** Ends a bucket, and returns its problems for the operator. */
-    List<Problem> leave(ContainerEntry container) {
-        if (asked) {
-            braked.accept(container);
+    List<Problem> endBucket(ContainerEntry container) {
+        if (attemptedExpiry) {
+            brakeListener.accept(container);
         }
-        List<Problem> news = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         if (waiting > 0) {
-            news.add(new Problem(Problem.Kind.HINDERS,
+            problems.add(new Problem(Problem.Kind.HINDERS,
                     waiting + (waiting == 1 ? " more object is due, and " : " more objects are due, and ")
                             + ExpiryBrakeAlarms.subject(container, policy.policy().name()) + " "
                             + ExpiryBrakeAlarms.message(container, policy.policy())));
         }
-        withoutCopy.forEach((why, count) -> news.add(new Problem(Problem.Kind.WAITS, "bucket " + container.name() + ": "
+        missingReplicas.forEach((why, count) -> problems.add(new Problem(Problem.Kind.WAITS, "bucket " + container.name() + ": "
                 + count + (count == 1 ? " version is " : " versions are ") + why)));
-        return news;
+        return problems;
     }
 
     /** Returns whether a user's recall or undelete still exempts the version from rules. */
-    static boolean stays(Candidate version, Instant instant) {
+    static boolean hasActiveStay(Candidate version, Instant instant) {
         return version.stays().filter(instant::isBefore).isPresent();
     }
 }

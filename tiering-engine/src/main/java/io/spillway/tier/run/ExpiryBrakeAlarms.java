@@ -29,10 +29,10 @@ public final class ExpiryBrakeAlarms {
     private final Candidates candidates;
     private final PolicyVersions policies;
     private final AlarmBook alarms;
-    private final Set<Standing> standing = new HashSet<>();
-    private volatile boolean askedAll;
+    private final Set<BrakeAlarm> active = new HashSet<>();
+    private volatile boolean checkedAllBuckets;
 
-    private record Standing(ContainerEntry container, String policy) {
+    private record BrakeAlarm(ContainerEntry container, String policy) {
         String subject() {
             return ExpiryBrakeAlarms.subject(container, policy);
         }
@@ -58,29 +58,29 @@ public final class ExpiryBrakeAlarms {
     }
 
     /** Rechecks the active alarms, and restores earlier ones after a restart. */
-    public void look() {
+    public void refresh() {
         Set<ContainerEntry> asked = new LinkedHashSet<>();
         synchronized (this) {
-            standing.forEach(each -> asked.add(each.container()));
+            active.forEach(each -> asked.add(each.container()));
         }
-        if (!askedAll) {
+        if (!checkedAllBuckets) {
             try {
-                asked.addAll(expiring());
-                askedAll = true;
+                asked.addAll(bucketsWithExpiryRules());
+                checkedAllBuckets = true;
             } catch (ObjectStoreException | IllegalStateException e) {
                 LOG.warn("cannot check the deletion brakes now: {}", e.getMessage());
             }
         }
-        asked.forEach(this::look);
+        asked.forEach(this::refresh);
     }
 
     /** The buckets that have a rule which expires something. */
-    private Set<ContainerEntry> expiring() throws ObjectStoreException {
+    private Set<ContainerEntry> bucketsWithExpiryRules() throws ObjectStoreException {
         Set<ContainerEntry> found = new LinkedHashSet<>(candidates.withLifecycle());
         List<PolicyVersion> versions = policies.inForce().stream().filter(version -> version.policy().rules().stream()
                 .anyMatch(rule -> rule.then() instanceof Action.Expire)).toList();
         if (!versions.isEmpty()) {
-            GovernedContainers.each(candidates,
+            GovernedContainers.forEach(candidates,
                     container -> versions.stream().anyMatch(version -> GovernedContainers.governs(version, container)),
                     Optional.empty(), container -> {
                         found.add(container);
@@ -91,17 +91,17 @@ public final class ExpiryBrakeAlarms {
     }
 
     /** Updates the alarms of one bucket. */
-    public synchronized void look(ContainerEntry container) {
-        Set<Standing> held = new HashSet<>();
+    public synchronized void refresh(ContainerEntry container) {
+        Set<BrakeAlarm> held = new HashSet<>();
         try {
             List<Held> found = candidates.container(container.ref()).isPresent()
-                    ? expiry.held(container.ref())
+                    ? expiry.brakedPolicies(container.ref())
                     : List.of();
             for (Held each : found) {
                 // A brake on an older policy version no longer applies.
                 policies.newest(each.policy()).filter(version -> version.number() == each.version())
                         .ifPresent(version -> {
-                            Standing alarm = new Standing(container, each.policy());
+                            BrakeAlarm alarm = new BrakeAlarm(container, each.policy());
                             held.add(alarm);
                             alarms.raise(alarm.subject(), message(container, version.policy()));
                         });
@@ -111,9 +111,9 @@ public final class ExpiryBrakeAlarms {
                     e.getMessage());
             return;
         }
-        standing.stream().filter(each -> each.container().equals(container) && !held.contains(each))
+        active.stream().filter(each -> each.container().equals(container) && !held.contains(each))
                 .forEach(each -> alarms.clear(each.subject()));
-        standing.removeIf(each -> each.container().equals(container));
-        standing.addAll(held);
+        active.removeIf(each -> each.container().equals(container));
+        active.addAll(held);
     }
 }

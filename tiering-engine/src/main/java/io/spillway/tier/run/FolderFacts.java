@@ -31,16 +31,16 @@ import io.spillway.policy.predicate.Pushdown;
  */
 public final class FolderFacts {
     /** This many prefixes fit one query. A rule that matches more folders reads every object. */
-    private static final int MOST_NAMED = 500;
+    private static final int MAX_QUERY_PREFIXES = 500;
     /** A full cache takes about 3 MB of heap. */
-    private static final int MOST_SURVEYED = 20_000;
+    private static final int MAX_CACHED_FOLDERS = 20_000;
 
     private final Candidates candidates;
     private final ContainerEntry container;
     private final List<Integer> depths;
     private final Folder.Query query;
     private final Map<String, Optional<Folder>> known = new HashMap<>();
-    /** Caches the folder totals that {@link #candidates} computed, so that the walk need not recompute them. */
+    /** Caches the folder totals that {@link #candidateFilter} computed, so that the walk need not recompute them. */
     private final Map<String, Folder> surveyed = new HashMap<>();
 
     public FolderFacts(Candidates candidates, ContainerEntry container, Policy... policies) {
@@ -59,10 +59,10 @@ public final class FolderFacts {
      * Creates folder facts for verdicts at one instant, for which all times within the policy's shortest period are
      * equivalent. Locks are set as of another instant.
      */
-    static FolderFacts at(Instant now, Candidates candidates, ContainerEntry container, Policy policy) {
+    static FolderFacts forInstant(Instant now, Candidates candidates, ContainerEntry container, Policy policy) {
         Optional<Instant> recent = policy.rules().stream().flatMap(rule -> rule.when().leaves())
                 .flatMap(leaf -> leaf instanceof Predicate.NowIs is
-                        ? Stream.of(now.minus(is.date().shortest()))
+                        ? Stream.of(now.minus(is.date().minOffset()))
                         : Stream.empty())
                 .max(Comparator.naturalOrder());
         return new FolderFacts(candidates, container, recent.filter(_ -> !policy.retains()).orElse(Instant.MAX),
@@ -119,7 +119,7 @@ public final class FolderFacts {
      * What a run has to read of the bucket. A folder's size or recent use says nothing about one object's columns, so a rule that has no
      * other bound is confined to the folders that it matches.
      */
-    Predicate candidates(Policy policy, Instant now) throws ObjectStoreException {
+    Predicate candidateFilter(Policy policy, Instant now) throws ObjectStoreException {
         String account = container.account().value();
         String bucket = container.name().value();
         Map<String, Predicate> bounds = new HashMap<>();
@@ -128,7 +128,7 @@ public final class FolderFacts {
             Optional<Integer> depth = when.folderDepths().min(Comparator.naturalOrder());
             if (depth.isPresent() && !rule.isHold()
                     && Pushdown.of(when).candidates().leaves().allMatch(Predicate.KeyStartsWith.class::isInstance)) {
-                bounds.put(rule.name(), matching(about(depth.get(), when), depth.get(), now));
+                bounds.put(rule.name(), matchingFolders(folderOnlyCondition(depth.get(), when), depth.get(), now));
             }
         }
         // A move is judged again at its commit. A deletion or a lock is not, and needs fresh sums.
@@ -139,22 +139,22 @@ public final class FolderFacts {
     }
 
     /** The necessary parts of a condition that ask for nothing but the folder at one depth. */
-    private static Predicate about(int depth, Predicate when) {
+    private static Predicate folderOnlyCondition(int depth, Predicate when) {
         return Predicate.and((when instanceof Predicate.And(List<Predicate> parts) ? parts : List.of(when)).stream()
                 .filter(part -> part.leaves().allMatch(leaf -> leaf.folderDepths().anyMatch(asked -> asked == depth)))
                 .toList());
     }
 
-    private Predicate matching(Predicate condition, int depth, Instant now) throws ObjectStoreException {
+    private Predicate matchingFolders(Predicate condition, int depth, Instant now) throws ObjectStoreException {
         if (condition instanceof Predicate.Constant) {
             return condition;
         }
         Facts any = Facts.of(container.account().value(), container.name().value(), "");
         List<Predicate> matches = new ArrayList<>();
         List<String> page = candidates.folderPrefixes(container.ref(), depth, Optional.empty());
-        while (!page.isEmpty() && matches.size() <= MOST_NAMED) {
+        while (!page.isEmpty() && matches.size() <= MAX_QUERY_PREFIXES) {
             for (Folder folder : candidates.folders(container.ref(), page, query)) {
-                if (surveyed.size() < MOST_SURVEYED) {
+                if (surveyed.size() < MAX_CACHED_FOLDERS) {
                     surveyed.put(folder.prefix(), folder);
                 }
                 if (condition.accept(new MemoryEvaluation(any.withFolders(Map.of(depth, folder)), now)) == Truth.TRUE) {
@@ -163,6 +163,6 @@ public final class FolderFacts {
             }
             page = candidates.folderPrefixes(container.ref(), depth, Optional.of(page.getLast()));
         }
-        return matches.size() <= MOST_NAMED ? Predicate.or(matches) : Predicate.always();
+        return matches.size() <= MAX_QUERY_PREFIXES ? Predicate.or(matches) : Predicate.always();
     }
 }

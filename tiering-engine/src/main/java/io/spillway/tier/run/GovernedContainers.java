@@ -12,30 +12,30 @@ import io.spillway.policy.Policy.PolicyVersion;
 
 /** Walks over the containers that a policy applies to, in the order of their names. */
 public final class GovernedContainers {
-    private static final int PAGE = 100;
+    private static final int PAGE_SIZE = 100;
 
     private GovernedContainers() {}
 
     @FunctionalInterface
-    public interface Visit {
+    public interface ContainerVisitor {
         /** Visits a container, and returns whether to continue. */
-        boolean container(ContainerEntry container) throws ObjectStoreException;
+        boolean visit(ContainerEntry container) throws ObjectStoreException;
     }
 
     public static boolean governs(PolicyVersion version, ContainerEntry container) {
         return version.policy().applies().covers(container.account().value(), container.name().value());
     }
 
-    public static void each(Candidates candidates, Predicate<ContainerEntry> governed, Optional<ContainerName> after,
-            Visit visit) throws ObjectStoreException {
-        List<ContainerEntry> page = candidates.containers(after, PAGE);
+    public static void forEach(Candidates candidates, Predicate<ContainerEntry> governed, Optional<ContainerName> after,
+            ContainerVisitor visitor) throws ObjectStoreException {
+        List<ContainerEntry> page = candidates.containers(after, PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerEntry container : page) {
-                if (governed.test(container) && !visit.container(container)) {
+                if (governed.test(container) && !visitor.visit(container)) {
                     return;
                 }
             }
-            page = candidates.containers(Optional.of(page.getLast().name()), PAGE);
+            page = candidates.containers(Optional.of(page.getLast().name()), PAGE_SIZE);
         }
     }
 }

@@ -41,7 +41,7 @@ public record InlineHolds(PolicyVersions policies, Targets targets, FormatLevels
                     var facts = new MemoryEvaluation(ObjectFacts.of(bucket, object), now);
                     // An increment does not show a version's place among the others, so a hold that asks for it wins in doubt.
                     return holds.stream()
-                            .anyMatch(hold -> hold.when().asksForPlace()
+                            .anyMatch(hold -> hold.when().dependsOnVersionPosition()
                                     ? !current || hold.matches(facts) != Truth.FALSE
                                     : hold.matches(facts) == Truth.TRUE);
                 });

@@ -26,9 +26,9 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
     /** The stored reason of a move that a recall has ended. */
     public static final String RECALLED = TransitionState.Abandoned.RECALLED;
     /** The prefix of the stored reason for a move that a recall's stay has prevented. */
-    static final String STAYS = "somebody recalled the object";
+    static final String STAY_REASON_PREFIX = "somebody recalled the object";
     public static final IntentCounts NONE = new IntentCounts(Map.of(), Map.of(), 0);
-    private static final int COHORTS = 2000;
+    private static final int COHORT_PAGE_SIZE = 2000;
 
     public IntentCounts {
         byRule = Map.copyOf(byRule);
@@ -43,10 +43,10 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
     public static IntentCounts of(RunRequest run, Candidates candidates, Transitions transitions)
             throws ObjectStoreException {
         var counting = new Counting(run, new LinkedHashMap<>(), new LinkedHashMap<>(), new AtomicLong());
-        GovernedContainers.each(candidates, container -> GovernedContainers.governs(run.policy(), container),
+        GovernedContainers.forEach(candidates, container -> GovernedContainers.governs(run.policy(), container),
                 Optional.empty(), container -> {
                     try {
-                        counting.container(container, transitions);
+                        counting.countContainer(container, transitions);
                     } catch (ObjectStoreException.Unavailable _) {
                         // The run reports the bucket as passed over, and does not settle.
                     }
@@ -57,18 +57,18 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
 
     private record Counting(RunRequest run, Map<String, Map<String, Long>> byRule, Map<String, Long> givenUp,
             AtomicLong recalled) {
-        void container(ContainerEntry container, Transitions transitions) throws ObjectStoreException {
+        void countContainer(ContainerEntry container, Transitions transitions) throws ObjectStoreException {
             Optional<TierTotals> totals = transitions.totals(container.ref());
             if (totals.isPresent()) {
                 totals.get().moves().forEach(this::count);
                 return;
             }
-            var page = transitions.cohorts(container.ref(), 0, COHORTS);
+            var page = transitions.cohorts(container.ref(), 0, COHORT_PAGE_SIZE);
             while (!page.isEmpty()) {
                 page.stream().map(TierTotals.Moves::of).forEach(this::count);
-                page = page.size() < COHORTS
+                page = page.size() < COHORT_PAGE_SIZE
                         ? List.of()
-                        : transitions.cohorts(container.ref(), page.getLast().number(), COHORTS);
+                        : transitions.cohorts(container.ref(), page.getLast().number(), COHORT_PAGE_SIZE);
             }
         }
 
@@ -83,7 +83,7 @@ public record IntentCounts(Map<String, Map<String, Long>> byRule, Map<String, Lo
             if (group.failure().orElse(null) instanceof TierTotals.Failure(long version, var instant, String reason)
                     && version == run.policy().number() && instant.equals(run.instant())) {
                 givenUp.merge(group.rule(), intents, Long::sum);
-                recalled.addAndGet(reason.equals(RECALLED) || reason.startsWith(STAYS)
+                recalled.addAndGet(reason.equals(RECALLED) || reason.startsWith(STAY_REASON_PREFIX)
                         || reason.equals(TransitionState.Abandoned.COPIED_FIRST) ? intents : 0);
             }
         }

@@ -42,7 +42,7 @@ public final class PolicyGate {
     private final LocalPool pool;
     private final Clock clock;
     /** The IDs of paused requests. */
-    private volatile Set<String> held = Set.of();
+    private volatile Set<String> pausedRequests = Set.of();
 
     public PolicyGate(PolicyVersions versions, Candidates candidates, Targets targets, Peers peers, LocalPool pool,
             Clock clock) {
@@ -62,7 +62,7 @@ public final class PolicyGate {
         List<Optional<Candidate>> current = candidates.current(intents.getFirst().container(),
                 intents.stream().map(intent -> intent.generation().key()).toList());
         // The policy version for each cause. The intents of a pack share one cause.
-        Map<Cause.ByRule, Optional<PolicyVersion>> asked = new HashMap<>();
+        Map<Cause.ByRule, Optional<PolicyVersion>> policyByCause = new HashMap<>();
         Optional<PolicyVersion> holder = container.filter(_ -> intents.getFirst().cause() instanceof Cause.ByRequest)
                 .flatMap(entry -> versions.governing(entry.account().value(), entry.name().value()));
         Map<Cause.ByRule, FolderFacts> folders = new HashMap<>();
@@ -71,10 +71,10 @@ public final class PolicyGate {
             if (intent.cause() instanceof Cause.ByRule rule) {
                 objection(container, intent, rule,
                         current.get(i).filter(found -> found.generation().equals(intent.generation())),
-                        asked.computeIfAbsent(rule, _ -> versions.newest(rule.policy())), folders)
+                        policyByCause.computeIfAbsent(rule, _ -> versions.newest(rule.policy())), folders)
                         .ifPresent(reason -> objections.put(intent, reason));
-            } else if (container.isPresent() && (intent.cause().names(Cause.ByRequest.PROTECT)
-                    || intent.cause().names(Cause.ByRequest.FIRST_COPY))) {
+            } else if (container.isPresent() && (intent.cause().isRequest(Cause.ByRequest.PROTECT)
+                    || intent.cause().isRequest(Cause.ByRequest.FIRST_COPY))) {
                 if (holder.isPresent() && current.get(i).filter(found -> found.generation().equals(intent.generation()))
                         .filter(isHeld(holder.get(), container.get(), clock.instant())).isPresent()) {
                     objections.put(intent, "policy " + holder.get().policy().name() + " now holds this version");
@@ -86,11 +86,11 @@ public final class PolicyGate {
 
     /** Whether the move must free space now, so that its local copy gets no grace period. */
     public boolean isUrgent(Intent intent) {
-        if (intent.cause().names(Cause.ByRequest.HISTORY)) {
+        if (intent.cause().isRequest(Cause.ByRequest.HISTORY)) {
             return pool.isNearlyFull();
         }
         return intent.cause() instanceof Cause.ByRule rule
-                && versions.newest(rule.policy()).filter(version -> version.policy().applies().beside()).isPresent();
+                && versions.newest(rule.policy()).filter(version -> version.policy().applies().capacityOverlay()).isPresent();
     }
 
     /** Whether a hold keeps a version on the premises. Folders are unknown here: a project that is held while in use still gets its copies. */
@@ -110,42 +110,42 @@ public final class PolicyGate {
     public record Stay(String reason, Optional<Instant> until, boolean frozen) {}
 
     /** Whether a rule that is in force now holds or recalls an object whose local bytes are about to be deleted. */
-    public Optional<Stay> stay(Intent moved) throws ObjectStoreException {
+    public Optional<Stay> findKeepLocalReason(Intent moved) throws ObjectStoreException {
         peers.awaitRoot();
         Optional<ContainerEntry> container = candidates.container(moved.container());
-        Optional<PolicyVersion> version = container.flatMap(entry -> asking(entry, moved.cause()));
-        Optional<Candidate> candidate = version.isPresent() ? current(moved) : Optional.empty();
+        Optional<PolicyVersion> version = container.flatMap(entry -> policyWithKeepRules(entry, moved.cause()));
+        Optional<Candidate> candidate = version.isPresent() ? currentVersion(moved) : Optional.empty();
         if (candidate.isEmpty()) {
             return Optional.empty();
         }
         Facts facts = new FolderFacts(candidates, container.orElseThrow(), version.orElseThrow().policy())
                 .of(candidate.get());
-        return stay(version.get(), moved.cause() instanceof Cause.ByRule rule
+        return findKeepLocalReason(version.get(), moved.cause() instanceof Cause.ByRule rule
                 ? verdict(version.get(), facts, rule, clock.instant())
                 : Evaluator.evaluate(version.get(), facts, clock.instant()));
     }
 
     /**
-     * Returns whether {@link #stay} can apply to moves with this cause. Most policies have no rule that keeps objects
+     * Returns whether {@link #findKeepLocalReason} can apply to moves with this cause. Most policies have no rule that keeps objects
      * local.
      */
-    public boolean mayStay(Intent moved) throws ObjectStoreException {
+    public boolean mayKeepLocal(Intent moved) throws ObjectStoreException {
         peers.awaitRoot();
-        return candidates.container(moved.container()).flatMap(entry -> asking(entry, moved.cause())).isPresent();
+        return candidates.container(moved.container()).flatMap(entry -> policyWithKeepRules(entry, moved.cause())).isPresent();
     }
 
     /** The policy that governs the object now, if it has a rule that keeps or brings back anything. */
-    private Optional<PolicyVersion> asking(ContainerEntry container, Cause cause) {
+    private Optional<PolicyVersion> policyWithKeepRules(ContainerEntry container, Cause cause) {
         Optional<PolicyVersion> governing = switch (cause) {
             case Cause.ByRule rule -> governing(container, rule);
-            case Cause.ByRequest(String request, var _) when request.equals(RequestedMoves.REQUEST) ->
+            case Cause.ByRequest(String request, var _) when request.equals(RequestedMoves.REQUEST_ID) ->
                 versions.governing(container.account().value(), container.name().value());
             case Cause.ByRequest _ -> Optional.empty();
         };
         return governing.filter(version -> !version.policy().rules().stream().noneMatch(PolicyGate::mayKeep));
     }
 
-    private Optional<Stay> stay(PolicyVersion version, Verdict verdict) {
+    private Optional<Stay> findKeepLocalReason(PolicyVersion version, Verdict verdict) {
         String reason = "policy " + verdict.policy() + ", version " + verdict.version() + ", now says ";
         return verdict.action().flatMap(action -> switch (action) {
             case Action.Tier _,Action.Store _,Action.Leave _,Action.Expire _,Action.Retain _ -> Optional.empty();
@@ -172,9 +172,9 @@ public final class PolicyGate {
      *
      * @return whether a previously paused request was resumed
      */
-    public boolean hold(Set<String> requests) {
-        Set<String> before = held;
-        held = Set.copyOf(requests);
+    public boolean setPausedRequests(Set<String> requests) {
+        Set<String> before = pausedRequests;
+        pausedRequests = Set.copyOf(requests);
         return !requests.containsAll(before);
     }
 
@@ -182,8 +182,8 @@ public final class PolicyGate {
      * Returns the time until which a held request, a policy's window or a target's budget delays a move, or empty if it
      * may start now.
      */
-    public Optional<Instant> waits(Intent intent) {
-        if (intent.cause() instanceof Cause.ByRequest(String request, var _) && held.contains(request)) {
+    public Optional<Instant> blockedUntil(Intent intent) {
+        if (intent.cause() instanceof Cause.ByRequest(String request, var _) && pausedRequests.contains(request)) {
             return Optional.of(Instant.MAX);
         }
         if (!(intent.state() instanceof TransitionState.Planned)) {
@@ -191,10 +191,10 @@ public final class PolicyGate {
         }
         Instant now = clock.instant();
         Optional<Instant> target = intent.movement() instanceof Movement.Tier tier
-                ? targets.rest(tier.target()).map(Targets.Rest::until)
+                ? targets.movePause(tier.target()).map(Targets.MovePause::until)
                 : Optional.empty();
         return target.isEmpty() && intent.cause() instanceof Cause.ByRule rule
-                ? versions.newest(rule.policy()).map(version -> version.policy().window().opens(now))
+                ? versions.newest(rule.policy()).map(version -> version.policy().window().nextOpenTime(now))
                         .filter(now::isBefore)
                 : target;
     }
@@ -203,15 +203,15 @@ public final class PolicyGate {
             Optional<Candidate> candidate, Optional<PolicyVersion> newest, Map<Cause.ByRule, FolderFacts> folders)
             throws ObjectStoreException {
         if (candidate.isEmpty()) {
-            Optional<Candidate> former = candidates.exact(intent.container(), intent.generation().key(),
+            Optional<Candidate> former = candidates.findVersion(intent.container(), intent.generation().key(),
                     intent.generation().version());
             if (former.isPresent()) {
-                Optional<Candidate> renamed = current(intent);
+                Optional<Candidate> renamed = currentVersion(intent);
                 if (renamed.isPresent()) {
                     return objection(container, intent, cause, renamed, newest, folders);
                 }
                 // A move continues after its version has become noncurrent, unless a hold applies.
-                return held(container, former.get(), cause);
+                return holdReason(container, former.get(), cause);
             }
         }
         if (container.isEmpty() || candidate.isEmpty()) {
@@ -238,7 +238,7 @@ public final class PolicyGate {
         Instant instant = cause.instant().isAfter(now) ? cause.instant() : now;
         Optional<Instant> stays = candidate.stays().filter(instant::isBefore);
         if (movement instanceof Movement.Tier && stays.isPresent()) {
-            return Optional.of(IntentCounts.STAYS + "; it stays here "
+            return Optional.of(IntentCounts.STAY_REASON_PREFIX + "; it stays here "
                     + (stays.get().equals(Transitions.FOREVER) ? "for good" : "until " + stays.get()));
         }
         Verdict verdict = verdict(version.get(), facts, cause, now);
@@ -248,13 +248,13 @@ public final class PolicyGate {
                         + verdict.action().map(Object::toString).orElse("that the object stays"));
     }
 
-    private Optional<String> held(Optional<ContainerEntry> container, Candidate former, Cause.ByRule cause)
+    private Optional<String> holdReason(Optional<ContainerEntry> container, Candidate former, Cause.ByRule cause)
             throws ObjectStoreException {
         Optional<PolicyVersion> version = versions.newest(cause.policy());
         Optional<Place> place = container.isPresent()
-                ? candidates.place(container.get().ref(), former.generation().key(), former.generation().version())
+                ? candidates.versionPosition(container.get().ref(), former.generation().key(), former.generation().version())
                 : Optional.empty();
-        return version.isPresent() && place.isPresent() && Evaluator.atCommit(version.get(),
+        return version.isPresent() && place.isPresent() && Evaluator.evaluateAtCommit(version.get(),
                 new FolderFacts(candidates, container.orElseThrow(), version.get().policy()).of(former)
                         .withPlace(place.get()),
                 clock.instant(),
@@ -265,9 +265,9 @@ public final class PolicyGate {
     }
 
     /** The intent's version if it is current, under the key that it has now. */
-    private Optional<Candidate> current(Intent intent) throws ObjectStoreException {
+    private Optional<Candidate> currentVersion(Intent intent) throws ObjectStoreException {
         Optional<Intent.Generation> version = candidates
-                .exact(intent.container(), intent.generation().key(), intent.generation().version())
+                .findVersion(intent.container(), intent.generation().key(), intent.generation().version())
                 .map(Candidate::generation);
         return version.isEmpty()
                 ? Optional.empty()
@@ -278,8 +278,8 @@ public final class PolicyGate {
     private static Verdict verdict(PolicyVersion version, Facts facts,
             Cause.ByRule cause, Instant now) {
         // A move that frees space is completed even if the pressure has ended.
-        PolicyVersion asked = new PolicyVersion(version.policy().pressed(Set.of(cause.rule())), version.number());
-        return Evaluator.atCommit(asked, facts, now, cause.instant());
+        PolicyVersion policyByCause = new PolicyVersion(version.policy().withActiveCapacityRules(Set.of(cause.rule())), version.number());
+        return Evaluator.evaluateAtCommit(policyByCause, facts, now, cause.instant());
     }
 
     private static Action action(Movement movement) {

@@ -20,13 +20,13 @@ import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.Problem;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.CandidateFilter;
-import io.spillway.cluster.api.transition.Candidates.Changed;
+import io.spillway.cluster.api.transition.Candidates.IncrementalScan;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Candidates.Placed;
-import io.spillway.cluster.api.transition.Candidates.PlacedWalk;
+import io.spillway.cluster.api.transition.Candidates.NoncurrentCursor;
 import io.spillway.cluster.api.transition.Candidates.Review;
 import io.spillway.cluster.api.transition.Candidates.Standing;
-import io.spillway.cluster.api.transition.Candidates.Walk;
+import io.spillway.cluster.api.transition.Candidates.VersionCursor;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
 import io.spillway.cluster.api.transition.Intent.Generation;
@@ -52,282 +52,282 @@ import io.spillway.tier.target.Targets;
  * even if it was read, so that counts do not depend on how much the directory can filter.
  */
 public final class PolicyRun {
-    private static final int OBJECTS = 500;
+    private static final int PAGE_SIZE = 500;
     /** A periodic full scan ensures that a damaged index cannot hide an object for ever. */
-    private static final Duration WHOLE_EVERY = Duration.ofDays(30);
+    private static final Duration FULL_SCAN_INTERVAL = Duration.ofDays(30);
     /**
      * A scan that found nothing saves its checkpoint only this often, so that idle containers need no write at each
      * run.
      */
-    private static final Duration REVIEW_KEPT = Duration.ofHours(1);
+    private static final Duration IDLE_CHECKPOINT_INTERVAL = Duration.ofHours(1);
 
     private final Candidates candidates;
     private final IntentJournal journal;
     private final Targets targets;
     private final RunRequest request;
-    private final RunCourse course;
+    private final RunControl control;
     private final Spending.Allowance allowance;
     private final Expirer expirer;
-    private final StoragePolicyChanges stored;
+    private final StoragePolicyChanges storagePolicyChanges;
     private final RunningCopies copies;
     private final Map<String, RuleTally> rules = new LinkedHashMap<>();
     private final Set<Problem> problems = new LinkedHashSet<>();
     private long containers;
     private long objects;
-    private long passed;
+    private long skippedUnchanged;
     private long decided;
     /** The targets looked up for the current page, by name. */
     private final Map<String, Optional<Target>> found = new HashMap<>();
-    private final Map<String, Boolean> emptied = new HashMap<>();
+    private final Map<String, Boolean> evacuating = new HashMap<>();
     /** Whether the current container has unscanned or unplanned work that the next run must revisit. */
-    private boolean owing;
+    private boolean needsRescan;
     private Optional<Retainer> retainer = Optional.empty();
     /** Whether rules depend on the locks that this run sets in the current container. */
     private boolean ownLocks;
     /** The current container, if it is protected. */
-    private Optional<ContainerRef> withCopies = Optional.empty();
+    private Optional<ContainerRef> protectedContainer = Optional.empty();
 
     public PolicyRun(Candidates candidates, IntentJournal journal, Targets targets, RunRequest request,
-            Spending.Allowance allowance, Expirer expirer, RunCourse course) {
-        this(candidates, journal, targets, request, allowance, expirer, course, new RunningCopies(journal, _ -> false));
+            Spending.Allowance allowance, Expirer expirer, RunControl control) {
+        this(candidates, journal, targets, request, allowance, expirer, control, new RunningCopies(journal, _ -> false));
     }
 
     public PolicyRun(Candidates candidates, IntentJournal journal, Targets targets, RunRequest request,
-            Spending.Allowance allowance, Expirer expirer, RunCourse course, RunningCopies copies) {
+            Spending.Allowance allowance, Expirer expirer, RunControl control, RunningCopies copies) {
         this.copies = copies;
         this.candidates = candidates;
         this.journal = journal;
         this.targets = targets;
         this.request = request;
-        this.course = course;
+        this.control = control;
         this.allowance = allowance;
         this.expirer = expirer;
-        this.stored = new StoragePolicyChanges(journal, expirer::isInForce);
+        this.storagePolicyChanges = new StoragePolicyChanges(journal, expirer::isInForce);
         for (Rule rule : request.policy().policy().rules()) {
             rules.put(rule.name(), new RuleTally(rule.name()));
         }
-        RunReport before = course.before();
+        RunReport before = control.before();
         before.rules().forEach(count -> rules.put(count.rule(), new RuleTally(count)));
         problems.addAll(before.problems());
         containers = before.containers();
         objects = before.objects();
-        passed = before.passed();
-        decided = objects - passed - before.staying();
+        skippedUnchanged = before.passed();
+        decided = objects - skippedUnchanged - before.staying();
     }
 
     /** Evaluates every object that the policy may move. An unreadable container is reported and skipped. */
     public RunReport run() throws ObjectStoreException {
-        if (course.only().isPresent()) {
-            container(course.only().get());
-        } else if (course.goesOn()) {
-            GovernedContainers.each(candidates, container -> GovernedContainers.governs(request.policy(), container),
-                    course.after(), this::goesOnAfter);
+        if (control.only().isPresent()) {
+            scanContainer(control.only().get());
+        } else if (control.shouldContinue()) {
+            GovernedContainers.forEach(candidates, container -> GovernedContainers.governs(request.policy(), container),
+                    control.resumeAfter(), this::scanAndCheckpoint);
         }
         return report();
     }
 
-    private boolean goesOnAfter(ContainerEntry container) {
-        container(container);
-        boolean goesOn = course.goesOn();
-        if (goesOn) {
-            course.passed(container.name(), report());
+    private boolean scanAndCheckpoint(ContainerEntry container) {
+        scanContainer(container);
+        boolean shouldContinue = control.shouldContinue();
+        if (shouldContinue) {
+            control.onContainerDone(container.name(), report());
         }
-        return goesOn;
+        return shouldContinue;
     }
 
     private RunReport report() {
         // Objects written during the run may be decided without having been counted.
-        return new RunReport(containers, objects, passed, Math.max(0, objects - passed - decided),
-                rules.values().stream().map(RuleTally::count).toList(),
+        return new RunReport(containers, objects, skippedUnchanged, Math.max(0, objects - skippedUnchanged - decided),
+                rules.values().stream().map(RuleTally::toRuleCount).toList(),
                 List.copyOf(problems));
     }
 
-    private void container(ContainerEntry container) {
+    private void scanContainer(ContainerEntry container) {
         containers++;
         try {
-            Standing standing = candidates.standing(container.ref());
-            Optional<Review> since = standing.reviews().stream().filter(this::isGood).findFirst();
+            Standing standing = candidates.scanState(container.ref());
+            Optional<Review> since = standing.reviews().stream().filter(this::allowsIncrementalScan).findFirst();
             objects += standing.objects();
-            owing = false;
-            withCopies = Optional.of(container).filter(copies::mayBeIn).map(ContainerEntry::ref);
-            stored.enter();
-            expirer.enter();
+            needsRescan = false;
+            protectedContainer = Optional.of(container).filter(copies::isProtected).map(ContainerEntry::ref);
+            storagePolicyChanges.beginBucket();
+            expirer.beginBucket();
             retainer = expirer.retainer(container);
-            ownLocks = request.policy().policy().asksForOwnLocks() && candidates.hasObjectLock(container.ref());
-            var folders = FolderFacts.at(request.instant(), candidates, container, request.policy().policy());
+            ownLocks = request.policy().policy().dependsOnOwnLocks() && candidates.hasObjectLock(container.ref());
+            var folders = FolderFacts.forInstant(request.instant(), candidates, container, request.policy().policy());
             // Noncurrent versions go first, so that a version that expires now is not evaluated again as noncurrent.
-            if (request.policy().policy().judgesOld(since.isEmpty())) {
-                lookAtOld(container, folders);
+            if (request.policy().policy().appliesToNoncurrent(since.isEmpty())) {
+                scanNoncurrentVersions(container, folders);
             }
-            long looked = look(container, folders, since);
-            problems.addAll(expirer.leave(container));
+            long scanned = scanCurrentVersions(container, folders, since);
+            problems.addAll(expirer.endBucket(container));
             List<Problem> unlocked = retainer.map(Retainer::problems).orElse(List.of());
             problems.addAll(unlocked);
-            owing |= !unlocked.isEmpty();
+            needsRescan |= !unlocked.isEmpty();
             if (since.isPresent()) {
-                passed += Math.max(0, standing.objects() - looked);
+                skippedUnchanged += Math.max(0, standing.objects() - scanned);
             }
-            if (request.reach() == RunRequest.Reach.CHANGED && !owing && course.goesOn()
-                    && (looked > 0 || since.filter(this::isFresh).isEmpty())) {
-                candidates.reviewed(container.ref(),
+            if (request.reach() == RunRequest.Reach.CHANGED && !needsRescan && control.shouldContinue()
+                    && (scanned > 0 || since.filter(this::isFresh).isEmpty())) {
+                candidates.saveReview(container.ref(),
                         new Review(request.policy().policy().name(), request.policy().number(), request.instant(),
                                 standing.time(), since.map(Review::whole).orElse(request.instant())));
             }
         } catch (ObjectStoreException e) {
-            problems.add(Problem.passedOver(container.name(), String.valueOf(e.getMessage())));
+            problems.add(Problem.skippedBucket(container.name(), String.valueOf(e.getMessage())));
         }
     }
 
     /** Returns whether it is enough to scan the changes since this checkpoint. */
-    private boolean isGood(Review review) {
+    private boolean allowsIncrementalScan(Review review) {
         return request.reach() == RunRequest.Reach.CHANGED && !request.policy().policy().needsFullScans()
                 && review.policy().equals(request.policy().policy().name())
                 && review.version() == request.policy().number()
-                && Duration.between(review.whole(), request.instant()).abs().compareTo(WHOLE_EVERY) < 0;
+                && Duration.between(review.whole(), request.instant()).abs().compareTo(FULL_SCAN_INTERVAL) < 0;
     }
 
     private boolean isFresh(Review review) {
-        return Duration.between(review.instant(), request.instant()).abs().compareTo(REVIEW_KEPT) < 0;
+        return Duration.between(review.instant(), request.instant()).abs().compareTo(IDLE_CHECKPOINT_INTERVAL) < 0;
     }
 
     /** Plans the due actions for current versions, and returns how many it scanned. */
-    private long look(ContainerEntry container, FolderFacts folders, Optional<Review> since)
+    private long scanCurrentVersions(ContainerEntry container, FolderFacts folders, Optional<Review> since)
             throws ObjectStoreException {
-        Walk walk = walk(container, folders, since);
-        long looked = 0;
-        Optional<List<Candidate>> page = walk.next(OBJECTS);
-        while (page.isPresent() && course.goesOn()) {
-            looked += page.get().size();
+        VersionCursor walk = walk(container, folders, since);
+        long scanned = 0;
+        Optional<List<Candidate>> page = walk.next(PAGE_SIZE);
+        while (page.isPresent() && control.shouldContinue()) {
+            scanned += page.get().size();
             found.clear();
-            emptied.clear();
+            evacuating.clear();
             folders.prefetch(page.get());
-            List<Wanted> wanted = new ArrayList<>();
+            List<PendingMove> wanted = new ArrayList<>();
             for (Candidate candidate : page.get()) {
-                object(folders.of(candidate), candidate).ifPresent(wanted::add);
+                evaluateObject(folders.of(candidate), candidate).ifPresent(wanted::add);
             }
-            carryOut(container, wanted);
-            page = walk.next(OBJECTS);
+            applyPage(container, wanted);
+            page = walk.next(PAGE_SIZE);
         }
-        owing |= page.isPresent();
-        return looked;
+        needsRescan |= page.isPresent();
+        return scanned;
     }
 
     /** Scans all noncurrent versions, because no index shows which have become due. */
-    private void lookAtOld(ContainerEntry container, FolderFacts folders) throws ObjectStoreException {
-        PlacedWalk walk = candidates.placed(container.ref());
-        Optional<List<Placed>> page = walk.next(OBJECTS);
-        while (page.isPresent() && course.goesOn()) {
-            List<Wanted> wanted = new ArrayList<>();
+    private void scanNoncurrentVersions(ContainerEntry container, FolderFacts folders) throws ObjectStoreException {
+        NoncurrentCursor walk = candidates.scanNoncurrent(container.ref());
+        Optional<List<Placed>> page = walk.next(PAGE_SIZE);
+        while (page.isPresent() && control.shouldContinue()) {
+            List<PendingMove> wanted = new ArrayList<>();
             folders.prefetch(page.get().stream().map(Placed::version).toList());
             for (Placed old : page.get()) {
                 objects++;
-                object(folders.of(old.version()).withPlace(old.place()), old.version())
+                evaluateObject(folders.of(old.version()).withPlace(old.place()), old.version())
                         .ifPresent(wanted::add);
             }
-            carryOut(container, wanted);
-            page = walk.next(OBJECTS);
+            applyPage(container, wanted);
+            page = walk.next(PAGE_SIZE);
         }
-        owing |= page.isPresent();
+        needsRescan |= page.isPresent();
     }
 
-    private void carryOut(ContainerEntry container, List<Wanted> wanted) throws ObjectStoreException {
+    private void applyPage(ContainerEntry container, List<PendingMove> wanted) throws ObjectStoreException {
         if (retainer.isPresent()) {
             // Change storage policies first, because locking modifies a version, which would then refuse the change.
-            store(container);
-            retainer.get().carryOut();
+            applyStoragePolicyChanges(container);
+            retainer.get().applyLocks();
         }
-        move(container, wanted);
-        List<Wanted> left = new ArrayList<>();
-        owing |= !expirer.expire(container, course::goesOn, new Expirer.Told() {
+        planMoves(container, wanted);
+        List<PendingMove> left = new ArrayList<>();
+        needsRescan |= !expirer.expire(container, control::shouldContinue, new Expirer.ExpiryListener() {
             @Override
-            public void expired(String rule, long versions) {
-                tally(rule).planned(versions);
+            public void onExpired(String rule, long versions) {
+                tally(rule).addPlanned(versions);
             }
 
             @Override
-            public void withoutCopy(Candidate version, Facts facts) {
-                if (Evaluator.withoutCopy(request.policy(), facts,
+            public void onMissingReplica(Candidate version, Facts facts) {
+                if (Evaluator.evaluateWithoutSiteReplica(request.policy(), facts,
                         request.instant()) instanceof Verdict.Apply placement) {
-                    tally(placement.rule()).matched(version.generation().length());
-                    wanted(version, placement).ifPresent(left::add);
+                    tally(placement.rule()).addMatched(version.generation().length());
+                    toPendingMove(version, placement).ifPresent(left::add);
                 }
             }
         });
-        move(container, left);
-        store(container);
+        planMoves(container, left);
+        applyStoragePolicyChanges(container);
     }
 
-    private void store(ContainerEntry container) throws ObjectStoreException {
-        owing |= !stored.carryOut(container.ref(), (rule, versions) -> tally(rule).planned(versions));
+    private void applyStoragePolicyChanges(ContainerEntry container) throws ObjectStoreException {
+        needsRescan |= !storagePolicyChanges.applyChanges(container.ref(), (rule, versions) -> tally(rule).addPlanned(versions));
     }
 
-    private void move(ContainerEntry container, List<Wanted> wanted) throws ObjectStoreException {
-        keepHere(container, wanted);
-        allowance.keep();
+    private void planMoves(ContainerEntry container, List<PendingMove> wanted) throws ObjectStoreException {
+        applyMinStay(container, wanted);
+        allowance.save();
         plan(container.ref(), wanted);
     }
 
     /** A move to be planned, with the counters of its rule. */
-    private record Wanted(Generation generation, Cause cause, Movement movement, RuleTally tally,
+    private record PendingMove(Generation generation, Cause cause, Movement movement, RuleTally tally,
             Optional<Instant> fileTime) {}
 
     /** Groups the intents that one command can plan together. */
-    private record Way(Cause cause, Movement movement, RuleTally tally) {}
+    private record PlanGroup(Cause cause, Movement movement, RuleTally tally) {}
 
-    private void plan(ContainerRef container, List<Wanted> page) throws ObjectStoreException {
-        Map<Way, Map<Generation, Optional<Instant>>> ways = new LinkedHashMap<>();
-        for (Wanted wanted : page) {
-            ways.computeIfAbsent(new Way(wanted.cause(), wanted.movement(), wanted.tally()), _ -> new LinkedHashMap<>())
+    private void plan(ContainerRef container, List<PendingMove> page) throws ObjectStoreException {
+        Map<PlanGroup, Map<Generation, Optional<Instant>>> groups = new LinkedHashMap<>();
+        for (PendingMove wanted : page) {
+            groups.computeIfAbsent(new PlanGroup(wanted.cause(), wanted.movement(), wanted.tally()), _ -> new LinkedHashMap<>())
                     .put(wanted.generation(), wanted.fileTime());
         }
-        for (var way : ways.entrySet()) {
-            Map<Generation, Optional<Instant>> unplanned = way.getValue();
-            plan(container, way.getKey(), unplanned).forEach(intent -> unplanned.remove(intent.generation()));
-            if (withCopies.isPresent() && !unplanned.isEmpty()) {
+        for (var group : groups.entrySet()) {
+            Map<Generation, Optional<Instant>> unplanned = group.getValue();
+            plan(container, group.getKey(), unplanned).forEach(intent -> unplanned.remove(intent.generation()));
+            if (protectedContainer.isPresent() && !unplanned.isEmpty()) {
                 // Copies may have begun since the page was read.
                 unplanned.keySet().removeIf(version -> !isFreeAfterCopy(version));
-                var _ = plan(container, way.getKey(), unplanned);
+                var _ = plan(container, group.getKey(), unplanned);
             }
         }
     }
 
-    private List<Intent> plan(ContainerRef container, Way way, Map<Generation, Optional<Instant>> fileTimes)
+    private List<Intent> plan(ContainerRef container, PlanGroup group, Map<Generation, Optional<Instant>> fileTimes)
             throws ObjectStoreException {
-        List<Intent> planned = journal.plan(container, List.copyOf(fileTimes.keySet()), way.cause(), way.movement(),
+        List<Intent> planned = journal.plan(container, List.copyOf(fileTimes.keySet()), group.cause(), group.movement(),
                 version -> fileTimes.getOrDefault(version, Optional.empty()));
-        way.tally().planned(planned.size());
+        group.tally().addPlanned(planned.size());
         return planned;
     }
 
     private boolean isFreeAfterCopy(Generation version) {
         try {
-            Obstacle left = withCopies.isEmpty() ? Obstacle.MOVE : copies.await(withCopies.get(), version, course);
+            Obstacle left = protectedContainer.isEmpty() ? Obstacle.MOVE : copies.await(protectedContainer.get(), version, control);
             if (left == Obstacle.COPY) {
-                owing = true;
+                needsRescan = true;
                 problems.add(new Problem(Problem.Kind.WAITS,
                         "some due objects are still being copied for protection; the next run moves them"));
             }
             return left == Obstacle.NONE;
         } catch (ObjectStoreException e) {
-            owing = true;
-            hindered("some due objects are left to the next run: " + e.getMessage());
+            needsRescan = true;
+            reportObstacle("some due objects are left to the next run: " + e.getMessage());
             return false;
         }
     }
 
-    private Walk walk(ContainerEntry container, FolderFacts folders, Optional<Review> since)
+    private VersionCursor walk(ContainerEntry container, FolderFacts folders, Optional<Review> since)
             throws ObjectStoreException {
         Policy policy = request.policy().policy();
         String account = container.account().value();
         String name = container.name().value();
-        Predicate condition = folders.candidates(policy, request.instant());
-        return since.map(review -> candidates.changed(container.ref(),
-                new Changed(condition, policy.timed(account, name), review, request.instant())))
-                .orElseGet(() -> everything(container, new CandidateFilter.Matching(condition, request.instant())));
+        Predicate condition = folders.candidateFilter(policy, request.instant());
+        return since.map(review -> candidates.scanChanged(container.ref(),
+                new IncrementalScan(condition, policy.timeConditions(account, name), review, request.instant())))
+                .orElseGet(() -> fullScan(container, new CandidateFilter.Matching(condition, request.instant())));
     }
 
-    private Walk everything(ContainerEntry container, CandidateFilter filter) {
-        return new Walk() {
+    private VersionCursor fullScan(ContainerEntry container, CandidateFilter filter) {
+        return new VersionCursor() {
             private Optional<ObjectKey> after = Optional.empty();
 
             @Override
@@ -342,40 +342,40 @@ public final class PolicyRun {
     /**
      * Sets the policy's minimum stay before recalls start, so that no later run moves the objects out again at once.
      */
-    private void keepHere(ContainerEntry container, List<Wanted> wanted) throws ObjectStoreException {
+    private void applyMinStay(ContainerEntry container, List<PendingMove> wanted) throws ObjectStoreException {
         Duration minStay = request.policy().policy().minStay();
         List<Generation> back = wanted.stream().filter(one -> one.movement() instanceof Movement.Recall)
-                .map(Wanted::generation).toList();
+                .map(PendingMove::generation).toList();
         if (!minStay.isZero() && !back.isEmpty()) {
-            journal.stay(container.ref(), back, request.instant().plus(minStay));
+            journal.keepLocalUntil(container.ref(), back, request.instant().plus(minStay));
         }
     }
 
     /** Evaluates and counts an object, and returns the move to plan, if any. */
-    private Optional<Wanted> object(Facts before, Candidate candidate) {
+    private Optional<PendingMove> evaluateObject(Facts before, Candidate candidate) {
         retainer.ifPresent(locks -> locks.add(candidate, before, this::tally));
         // Evaluate with the new lock applied, or a move that it forbids would be uploaded and then abandoned.
-        Facts facts = ownLocks ? retainer.orElseThrow().locked(candidate, before) : before;
+        Facts facts = ownLocks ? retainer.orElseThrow().factsAfterLock(candidate, before) : before;
         Verdict verdict = Evaluator.evaluate(request.policy(), facts, request.instant());
-        if (isLeftAlone(verdict, facts)) {
+        if (matchesNoPlacementRule(verdict, facts)) {
             return Optional.empty();
         }
-        verdict.unknownRules().forEach(rule -> tally(rule).unknown());
+        verdict.unknownRules().forEach(rule -> tally(rule).addUnknown());
         return switch (verdict) {
             case Verdict.Stay _ -> Optional.empty();
             case Verdict.Apply apply -> {
                 decided++;
-                tally(apply.rule()).matched(candidate.generation().length());
+                tally(apply.rule()).addMatched(candidate.generation().length());
                 if (apply.then() instanceof Action.Expire then) {
                     expire(facts, candidate, apply, then);
                 }
-                yield wanted(candidate, apply);
+                yield toPendingMove(candidate, apply);
             }
         };
     }
 
     /** Whether every placement rule is false; asked only where the verdict does not show it. */
-    private boolean isLeftAlone(Verdict verdict, Facts facts) {
+    private boolean matchesNoPlacementRule(Verdict verdict, Facts facts) {
         return switch (verdict) {
             case Verdict.Stay stay when stay.unknownRules().isEmpty() -> true;
             case Verdict.Apply apply when !(apply.then() instanceof Action.Hold) -> false;
@@ -385,60 +385,60 @@ public final class PolicyRun {
     }
 
     private void expire(Facts facts, Candidate candidate, Verdict.Apply verdict, Action.Expire then) {
-        if (Expirer.stays(candidate, request.instant())) {
+        if (Expirer.hasActiveStay(candidate, request.instant())) {
             return;
         }
-        tally(verdict.rule()).due(candidate.generation().length());
+        tally(verdict.rule()).addDue(candidate.generation().length());
         if (expirer.isDue(facts)) {
             expirer.add(candidate, facts, verdict.rule(), then);
         } else {
-            owing = true;
-            hindered(
+            needsRescan = true;
+            reportObstacle(
                     "rule \"" + verdict.rule()
                             + "\" expires some objects only later: a run as of a future time never deletes early");
         }
     }
 
-    private Optional<Wanted> wanted(Candidate candidate, Verdict.Apply verdict) {
+    private Optional<PendingMove> toPendingMove(Candidate candidate, Verdict.Apply verdict) {
         if (verdict.then() instanceof Action.Store then) {
             if (StoragePolicyChanges.isDue(candidate, then, request.instant())) {
-                tally(verdict.rule()).due(candidate.generation().length());
-                stored.add(candidate, verdict.rule(), then);
+                tally(verdict.rule()).addDue(candidate.generation().length());
+                storagePolicyChanges.add(candidate, verdict.rule(), then);
             }
             return Optional.empty();
         }
         Optional<Movement> movement = switch (verdict.then()) {
             case Action.Hold _,Action.Leave _,Action.Expire _,Action.Store _,Action.Retain _ -> Optional.empty();
-            case Action.Tier tier -> tier(candidate, tier, makesRoom(verdict.rule()));
+            case Action.Tier tier -> tierMovement(candidate, tier, isCapacityRule(verdict.rule()));
             case Action.Recall _ -> candidate.tieredTo().map(Movement.Recall::new);
         };
         // A capacity rule does not wait for protection copies, because it selected only objects without an open intent.
-        if (movement.isEmpty() || candidate.intended() && (candidate.target().isPresent() || makesRoom(verdict.rule())
+        if (movement.isEmpty() || candidate.intended() && (candidate.target().isPresent() || isCapacityRule(verdict.rule())
                 || !isFreeAfterCopy(candidate.generation()))) {
             return Optional.empty();
         }
         RuleTally tally = tally(verdict.rule());
-        tally.due(candidate.generation().length());
-        if (movement.get() instanceof Movement.Tier && isHeldBack(candidate, verdict)) {
+        tally.addDue(candidate.generation().length());
+        if (movement.get() instanceof Movement.Tier && isOverBudget(candidate, verdict)) {
             return Optional.empty();
         }
-        return Optional.of(new Wanted(candidate.generation(),
+        return Optional.of(new PendingMove(candidate.generation(),
                 new Cause.ByRule(verdict.policy(), verdict.version(), verdict.rule(), request.instant()),
                 movement.get(), tally, FileTimes.mtime(candidate.metadata())));
     }
 
-    private boolean makesRoom(String name) {
+    private boolean isCapacityRule(String name) {
         return request.policy().policy().rules().stream()
                 .anyMatch(rule -> rule.name().equals(name) && rule.pressure() != null);
     }
 
     /** Whether the move has to wait for the next day or month of the policy's budget. */
-    private boolean isHeldBack(Candidate candidate, Verdict.Apply verdict) {
+    private boolean isOverBudget(Candidate candidate, Verdict.Apply verdict) {
         Optional<Problem> reason = verdict.then() instanceof Action.Tier tier
-                ? allowance.take(tier.target(), candidate.generation().length(), makesRoom(verdict.rule()))
+                ? allowance.tryCharge(tier.target(), candidate.generation().length(), isCapacityRule(verdict.rule()))
                 : Optional.empty();
         reason.ifPresent(problems::add);
-        owing |= reason.isPresent();
+        needsRescan |= reason.isPresent();
         return reason.isPresent();
     }
 
@@ -446,22 +446,22 @@ public final class PolicyRun {
      * Returns the move, unless the object is empty, already there, or within its stay after a recall. Capacity rules
      * also skip tiered objects, which free no local space.
      */
-    private Optional<Movement> tier(Candidate candidate, Action.Tier tier, boolean makesRoom) {
+    private Optional<Movement> tierMovement(Candidate candidate, Action.Tier tier, boolean isCapacityRule) {
         if (candidate.generation().length() == 0 || candidate.tieredTo().filter(tier.target()::equals).isPresent()
-                || candidate.tieredTo().isPresent() && (makesRoom || candidate.local())
+                || candidate.tieredTo().isPresent() && (isCapacityRule || candidate.local())
                 || candidate.stays().filter(request.instant()::isBefore).isPresent()) {
             return Optional.empty();
         }
-        if (emptied.computeIfAbsent(tier.target(), name -> targets.evacuation(name).isPresent())) {
-            owing = true;
-            hindered("target " + tier.target()
+        if (evacuating.computeIfAbsent(tier.target(), name -> targets.evacuation(name).isPresent())) {
+            needsRescan = true;
+            reportObstacle("target " + tier.target()
                     + " is being emptied, so objects for it are not planned; name another one in the policy");
             return Optional.empty();
         }
         Optional<Target> target = target(tier.target());
         if (target.isEmpty()) {
-            owing = true;
-            hindered(
+            needsRescan = true;
+            reportObstacle(
                     "target " + tier.target()
                             + " cannot be written to, so objects for it are not planned; see: spillway target list");
         }
@@ -469,7 +469,7 @@ public final class PolicyRun {
                 tier.keepLocal(), candidate.tieredTo()));
     }
 
-    private void hindered(String reason) {
+    private void reportObstacle(String reason) {
         problems.add(new Problem(Problem.Kind.HINDERS, reason));
     }
 

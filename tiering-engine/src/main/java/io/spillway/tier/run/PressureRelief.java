@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
@@ -33,7 +33,7 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
-import io.spillway.policy.Pressure;
+import io.spillway.policy.CapacityTrigger;
 import io.spillway.policy.Rule;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Verdict;
@@ -56,32 +56,32 @@ public final class PressureRelief {
     private static final Logger LOG = LoggerFactory.getLogger(PressureRelief.class);
     private static final RowCodec<List<String>> ROWS = RowLayout.PRESSURE.ofLines(row -> row.text("rule"),
             rule -> List.of(rule));
-    private static final int CONTAINERS = 100;
-    private static final int OBJECTS = 500;
+    private static final int CONTAINER_PAGE_SIZE = 100;
+    private static final int OBJECT_PAGE_SIZE = 500;
     /** Space is freed only at release, so releases further away than this do not count. */
-    private static final Duration SOON = Duration.ofDays(1);
+    private static final Duration RELEASE_HORIZON = Duration.ofDays(1);
 
     private final Candidates candidates;
     private final Transitions transitions;
     private final LocalPool pool;
-    private final KeptTexts texts;
+    private final StateStore stateStore;
     private final InstantSource time;
     private final Deque<Released> released = new ArrayDeque<>();
 
     private record Released(Instant at, long bytes) {}
 
-    public PressureRelief(Candidates candidates, Transitions transitions, LocalPool pool, KeptTexts texts,
+    public PressureRelief(Candidates candidates, Transitions transitions, LocalPool pool, StateStore stateStore,
             InstantSource time) {
         this.candidates = candidates;
         this.transitions = transitions;
         this.pool = pool;
-        this.texts = texts;
+        this.stateStore = stateStore;
         this.time = time;
     }
 
-    public synchronized void released(long bytes) {
+    public synchronized void recordRelease(long bytes) {
         Instant now = time.instant();
-        forget(now);
+        evictDeleted(now);
         Released last = released.peekLast();
         // Keep one entry per minute, which bounds the queue by the grace period.
         if (last != null && Duration.between(last.at(), now).compareTo(Duration.ofMinutes(1)) < 0) {
@@ -93,13 +93,13 @@ public final class PressureRelief {
     }
 
     /** Returns the bytes that this node has released but that still occupy disk space. */
-    public synchronized long undeleted() {
-        forget(time.instant());
+    public synchronized long undeletedBytes() {
+        evictDeleted(time.instant());
         return released.stream().mapToLong(Released::bytes).sum();
     }
 
     /** Drops the releases whose files have been deleted by now. */
-    private void forget(Instant now) {
+    private void evictDeleted(Instant now) {
         released.removeIf(one -> one.at().plus(pool.lag()).isBefore(now));
     }
 
@@ -108,7 +108,7 @@ public final class PressureRelief {
      *
      * @param shortfall why they cannot reach their low watermark
      */
-    public record Pressed(RunRequest request, Optional<String> shortfall) {
+    public record AdjustedRun(RunRequest request, Optional<String> shortfall) {
         /** Returns the shortfall, including moves that a budget or target prevented. */
         public Optional<String> shortfall(RunReport report) {
             Set<String> rules = pressures(request.policy().policy()).keySet();
@@ -119,39 +119,39 @@ public final class PressureRelief {
         }
     }
 
-    public static String goalOf(String policy) {
+    public static String shortfallAlarmSubject(String policy) {
         return "goal of policy " + policy;
     }
 
     /** Returns whether a capacity rule is active. For a bucket's own policy, only a run stores that state. */
-    public boolean isOn(Policy policy) throws ObjectStoreException {
-        Map<String, Pressure> pressures = pressures(policy);
+    public boolean hasActiveRule(Policy policy) throws ObjectStoreException {
+        Map<String, CapacityTrigger> pressures = pressures(policy);
         return !pressures.isEmpty()
-                && !on(policy, pressures, pool.use().get(), policy.applies().beside() ? texts : copyOfLatch(policy))
+                && !updateActiveRules(policy, pressures, pool.use().get(), policy.applies().capacityOverlay() ? stateStore : copyOfLatch(policy))
                         .isEmpty();
     }
 
-    public synchronized Pressed apply(RunRequest request, LongSupplier releasedElsewhere)
+    public synchronized AdjustedRun apply(RunRequest request, LongSupplier releasedElsewhere)
             throws ObjectStoreException {
-        return press(request, releasedElsewhere, texts);
+        return adjustForPressure(request, releasedElsewhere, stateStore);
     }
 
     /** Returns what {@link #apply} would return now, without storing anything or blocking a run or release. */
-    public Pressed preview(RunRequest request, LongSupplier releasedElsewhere) throws ObjectStoreException {
-        return press(request, releasedElsewhere, copyOfLatch(request.policy().policy()));
+    public AdjustedRun preview(RunRequest request, LongSupplier releasedElsewhere) throws ObjectStoreException {
+        return adjustForPressure(request, releasedElsewhere, copyOfLatch(request.policy().policy()));
     }
 
-    private KeptTexts copyOfLatch(Policy policy) throws ObjectStoreException {
+    private StateStore copyOfLatch(Policy policy) throws ObjectStoreException {
         String name = ROWS.prefix() + policy.name();
-        KeptTexts copy = new KeptTexts.InMemoryTexts();
-        copy.put(name, texts.find(name));
+        StateStore copy = new StateStore.InMemoryStateStore();
+        copy.put(name, stateStore.find(name));
         return copy;
     }
 
-    private static Map<String, Pressure> pressures(Policy policy) {
-        Map<String, Pressure> pressures = new LinkedHashMap<>();
+    private static Map<String, CapacityTrigger> pressures(Policy policy) {
+        Map<String, CapacityTrigger> pressures = new LinkedHashMap<>();
         for (Rule rule : policy.rules()) {
-            Pressure pressure = rule.pressure();
+            CapacityTrigger pressure = rule.pressure();
             if (pressure != null) {
                 pressures.put(rule.name(), pressure);
             }
@@ -159,39 +159,39 @@ public final class PressureRelief {
         return pressures;
     }
 
-    private Pressed press(RunRequest request, LongSupplier releasedElsewhere, KeptTexts latches)
+    private AdjustedRun adjustForPressure(RunRequest request, LongSupplier releasedElsewhere, StateStore latches)
             throws ObjectStoreException {
         Policy policy = request.policy().policy();
-        Map<String, Pressure> pressures = pressures(policy);
+        Map<String, CapacityTrigger> pressures = pressures(policy);
         if (pressures.isEmpty()) {
-            return new Pressed(request, Optional.empty());
+            return new AdjustedRun(request, Optional.empty());
         }
         PoolUse use = pool.use().get();
-        Set<String> on = on(policy, pressures, use, latches);
-        if (on.isEmpty()) {
-            return new Pressed(request, Optional.empty());
+        Set<String> activeRules = updateActiveRules(policy, pressures, use, latches);
+        if (activeRules.isEmpty()) {
+            return new AdjustedRun(request, Optional.empty());
         }
-        long leaving = leaving() + releasedElsewhere.getAsLong();
-        Map<String, Coldest> chosen = new LinkedHashMap<>();
+        long leaving = bytesBeingFreed() + releasedElsewhere.getAsLong();
+        Map<String, ColdestObjects> chosen = new LinkedHashMap<>();
         pressures.forEach((rule, pressure) -> {
-            if (on.contains(rule)) {
+            if (activeRules.contains(rule)) {
                 chosen.put(rule,
-                        new Coldest((long) Math.ceil(pressure.excess(use) / pool.overhead().getAsDouble()) - leaving));
+                        new ColdestObjects((long) Math.ceil(pressure.bytesToFree(use) / pool.overhead().getAsDouble()) - leaving));
             }
         });
         if (chosen.values().stream().anyMatch(coldest -> coldest.needed > 0)) {
-            choose(with(request, policy.pressed(on)), chosen);
+            selectColdest(withPolicy(request, policy.withActiveCapacityRules(activeRules)), chosen);
         }
         long needed = chosen.values().stream().mapToLong(coldest -> coldest.needed).max().orElseThrow();
         long moved = 0;
         Map<String, Predicate> bounds = new LinkedHashMap<>();
         for (var entry : chosen.entrySet()) {
-            entry.getValue().spare(moved);
+            entry.getValue().reduceGoal(moved);
             moved += entry.getValue().bytes;
-            entry.getValue().warmest().ifPresent(start -> bounds.put(entry.getKey(), new Predicate.ElapsedIs(
+            entry.getValue().idleCutoff().ifPresent(start -> bounds.put(entry.getKey(), new Predicate.ElapsedIs(
                     ElapsedFact.IDLE, Relation.GREATER_OR_EQUAL, Duration.between(start, request.instant()))));
         }
-        return new Pressed(with(request, policy.pressed(bounds.keySet()).narrowed(bounds)), moved >= needed
+        return new AdjustedRun(withPolicy(request, policy.withActiveCapacityRules(bounds.keySet()).narrowed(bounds)), moved >= needed
                 ? Optional.empty()
                 : Optional.of(
                         ("the pool is %.0f%% full, and %s more would have to go than its rules can move. The rest is held, matches no"
@@ -199,70 +199,70 @@ public final class PressureRelief {
                                 .formatted(100 * use.used(), new DataSize(needed - moved))));
     }
 
-    private static RunRequest with(RunRequest request, Policy policy) {
+    private static RunRequest withPolicy(RunRequest request, Policy policy) {
         return new RunRequest(new PolicyVersion(policy, request.policy().number()), request.instant(),
                 RunRequest.Reach.EVERYTHING);
     }
 
-    private static Set<String> on(Policy policy, Map<String, Pressure> pressures, PoolUse use, KeptTexts texts)
+    private static Set<String> updateActiveRules(Policy policy, Map<String, CapacityTrigger> pressures, PoolUse use, StateStore stateStore)
             throws ObjectStoreException {
         String name = policy.name();
-        Set<String> before = Set.copyOf(ROWS.in(texts).find(name).orElse(List.of()));
-        Set<String> on = new TreeSet<>();
+        Set<String> before = Set.copyOf(ROWS.in(stateStore).find(name).orElse(List.of()));
+        Set<String> activeRules = new TreeSet<>();
         pressures.forEach((rule, pressure) -> {
             if (pressure.isOn(use, before.contains(rule))) {
-                on.add(rule);
+                activeRules.add(rule);
             }
         });
-        if (on.isEmpty() && !before.isEmpty()) {
-            ROWS.in(texts).delete(name);
-        } else if (!on.equals(before)) {
-            ROWS.in(texts).put(name, List.copyOf(on));
+        if (activeRules.isEmpty() && !before.isEmpty()) {
+            ROWS.in(stateStore).delete(name);
+        } else if (!activeRules.equals(before)) {
+            ROWS.in(stateStore).put(name, List.copyOf(activeRules));
         }
-        return on;
+        return activeRules;
     }
 
     /** Bytes that will be free soon, or were released and are not deleted yet. */
-    private long leaving() throws ObjectStoreException {
+    private long bytesBeingFreed() throws ObjectStoreException {
         Instant now = time.instant();
-        long bytes = undeleted();
+        long bytes = undeletedBytes();
         Optional<ContainerRef> after = Optional.empty();
-        List<ContainerRef> page = transitions.containersWithOpenIntents(after, CONTAINERS);
+        List<ContainerRef> page = transitions.containersWithOpenIntents(after, CONTAINER_PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerRef container : page) {
                 try {
-                    bytes += leaving(container, now.plus(SOON));
+                    bytes += bytesBeingFreed(container, now.plus(RELEASE_HORIZON));
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                     LOG.warn("pending moves of bucket {} cannot be counted: {}", container, e.getMessage());
                 }
             }
-            page = transitions.containersWithOpenIntents(Optional.of(page.getLast()), CONTAINERS);
+            page = transitions.containersWithOpenIntents(Optional.of(page.getLast()), CONTAINER_PAGE_SIZE);
         }
         return bytes;
     }
 
-    private long leaving(ContainerRef container, Instant soon) throws ObjectStoreException {
+    private long bytesBeingFreed(ContainerRef container, Instant soon) throws ObjectStoreException {
         long bytes = 0;
         Optional<IntentId> after = Optional.empty();
-        List<Intent> page = transitions.open(container, after, OBJECTS);
+        List<Intent> page = transitions.openIntents(container, after, OBJECT_PAGE_SIZE);
         while (!page.isEmpty()) {
             for (Intent intent : page) {
                 boolean leaves = intent.movement() instanceof Movement.Tier tier && tier.from().isEmpty()
                         && (intent.state() instanceof TransitionState.Committed committed
                                 ? committed.releaseDue().isBefore(soon)
-                                : tier.keepLocal().compareTo(SOON) < 0);
+                                : tier.keepLocal().compareTo(RELEASE_HORIZON) < 0);
                 bytes += leaves ? intent.generation().length() : 0;
             }
-            page = transitions.open(container, Optional.of(page.getLast().id()), OBJECTS);
+            page = transitions.openIntents(container, Optional.of(page.getLast().id()), OBJECT_PAGE_SIZE);
         }
         return bytes;
     }
 
-    private void choose(RunRequest pressed, Map<String, Coldest> chosen) throws ObjectStoreException {
-        GovernedContainers.each(candidates, container -> GovernedContainers.governs(pressed.policy(), container),
+    private void selectColdest(RunRequest pressed, Map<String, ColdestObjects> chosen) throws ObjectStoreException {
+        GovernedContainers.forEach(candidates, container -> GovernedContainers.governs(pressed.policy(), container),
                 Optional.empty(), container -> {
                     try {
-                        choose(container, pressed, chosen);
+                        selectColdest(container, pressed, chosen);
                     } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                         LOG.warn("bucket {} is skipped while freeing space: {}", container.name(), e.getMessage());
                     }
@@ -270,13 +270,13 @@ public final class PressureRelief {
                 });
     }
 
-    private void choose(ContainerEntry container, RunRequest pressed, Map<String, Coldest> chosen)
+    private void selectColdest(ContainerEntry container, RunRequest pressed, Map<String, ColdestObjects> chosen)
             throws ObjectStoreException {
         var filter = new CandidateFilter.Matching(pressed.policy().policy()
                 .candidates(container.account().value(), container.name().value()).candidates(), pressed.instant());
         var folders = new FolderFacts(candidates, container, pressed.policy().policy());
         Optional<ObjectKey> after = Optional.empty();
-        List<Candidate> page = candidates.page(container.ref(), filter, after, OBJECTS);
+        List<Candidate> page = candidates.page(container.ref(), filter, after, OBJECT_PAGE_SIZE);
         while (!page.isEmpty()) {
             for (Candidate candidate : page) {
                 boolean movable = candidate.tieredTo().isEmpty() && !candidate.intended()
@@ -288,20 +288,20 @@ public final class PressureRelief {
                             candidate.generation().length());
                 }
             }
-            page = candidates.page(container.ref(), filter, Optional.of(page.getLast().generation().key()), OBJECTS);
+            page = candidates.page(container.ref(), filter, Optional.of(page.getLast().generation().key()), OBJECT_PAGE_SIZE);
         }
     }
 
     /** Selects the least recently read objects that free the needed bytes, storing only their times. */
-    static final class Coldest {
+    static final class ColdestObjects {
         /** Beyond this limit, adjacent times are merged, so a few extra objects may move. */
-        private static final int MOST_TIMES = 10_000;
+        private static final int MAX_TIMESTAMPS = 10_000;
 
         private final TreeMap<Instant, Long> bytesByStart = new TreeMap<>();
         private long needed;
         private long bytes;
 
-        Coldest(long needed) {
+        ColdestObjects(long needed) {
             this.needed = needed;
         }
 
@@ -312,13 +312,13 @@ public final class PressureRelief {
             bytesByStart.merge(start, length, Long::sum);
             bytes += length;
             trim();
-            if (bytesByStart.size() > MOST_TIMES) {
+            if (bytesByStart.size() > MAX_TIMESTAMPS) {
                 joinNeighbours();
             }
         }
 
         /** Reduces the goal by the bytes that other rules free. */
-        void spare(long freed) {
+        void reduceGoal(long freed) {
             needed -= freed;
             trim();
         }
@@ -349,7 +349,7 @@ public final class PressureRelief {
         }
 
         /** Returns when the most recently used selected object became idle; empty if none is selected. */
-        Optional<Instant> warmest() {
+        Optional<Instant> idleCutoff() {
             return bytesByStart.isEmpty() ? Optional.empty() : Optional.of(bytesByStart.lastKey());
         }
     }

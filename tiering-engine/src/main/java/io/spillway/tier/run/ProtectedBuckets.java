@@ -19,11 +19,11 @@ public record ProtectedBuckets(PolicyVersions policies, Candidates candidates, T
     public record Bucket(ContainerEntry entry, Protection protection, Target target) {}
 
     /** Returns the matching protected buckets that this node leads. It reads no metadata unless a policy matches. */
-    public List<Bucket> led(Predicate<Protection> wanted) throws ObjectStoreException {
+    public List<Bucket> ledByThisNode(Predicate<Protection> wanted) throws ObjectStoreException {
         List<Bucket> found = new ArrayList<>();
         if (policies.inForce().stream().map(version -> version.policy().protect())
                 .anyMatch(protection -> protection.target().isPresent() && wanted.test(protection))) {
-            GovernedContainers.each(candidates, entry -> !peers.isElsewhere(entry.ref()), Optional.empty(), entry -> {
+            GovernedContainers.forEach(candidates, entry -> !peers.isLedElsewhere(entry.ref()), Optional.empty(), entry -> {
                 of(entry).filter(bucket -> wanted.test(bucket.protection())).ifPresent(found::add);
                 return true;
             });

@@ -29,10 +29,10 @@ public record RequestedMoves(Candidates candidates, IntentJournal journal, Targe
         PolicyVersions policies) {
 
     /** The request ID stored as the cause of these moves. */
-    static final String REQUEST = "storage-class";
-    private static final Duration RETRY = Duration.ofSeconds(30);
+    static final String REQUEST_ID = "storage-class";
+    private static final Duration RETRY_AFTER = Duration.ofSeconds(30);
     /** Planning is retried, because a protection copy can start or advance between two calls. */
-    private static final int ATTEMPTS = 3;
+    private static final int MAX_ATTEMPTS = 3;
 
     /**
      * Plans the move of one version. As with lifecycle rules, a hold or a recall rule of the bucket's policy wins.
@@ -41,28 +41,28 @@ public record RequestedMoves(Candidates candidates, IntentJournal journal, Targe
      */
     public void plan(ContainerEntry container, ObjectKey key, VersionId version, String target, Instant now)
             throws ObjectStoreException {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             if (tryToPlan(container, key, version, target, now)) {
                 return;
             }
         }
         throw new ObjectStoreException.Unavailable(
-                "the object is being moved, and can get another storage class when that is over", RETRY);
+                "the object is being moved, and can get another storage class when that is over", RETRY_AFTER);
     }
 
     /** False if another intent is in the way. */
     private boolean tryToPlan(ContainerEntry container, ObjectKey key, VersionId version, String target, Instant now)
             throws ObjectStoreException {
-        Optional<Candidate> found = candidates.exact(container.ref(), key, version);
+        Optional<Candidate> found = candidates.findVersion(container.ref(), key, version);
         if (found.isEmpty() || found.get().generation().length() == 0
                 || found.get().tieredTo().equals(Optional.of(target)) || isKeptLocal(container, found.get(), now)) {
             return true;
         }
         Candidate candidate = found.get();
         Optional<Intent> other = candidate.intended()
-                ? journal.open(container.ref(), candidate.generation())
+                ? journal.findOpenIntent(container.ref(), candidate.generation())
                 : Optional.empty();
-        if (other.isPresent() && !other.get().copies()) {
+        if (other.isPresent() && !other.get().makesProtectionCopy()) {
             return other.get().movement() instanceof Movement.Tier tier && tier.target().equals(target);
         }
         Target open = targets.find(target).filter(_ -> targets.evacuation(target).isEmpty()).orElse(null);
@@ -74,12 +74,12 @@ public record RequestedMoves(Candidates candidates, IntentJournal journal, Targe
             var _ = journal.advance(Step.ABANDON, other.get(), copy.abandon(Abandoned.MOVED_INSTEAD));
         }
         // One cause for all writes of an hour: the engine packs and tracks intents by their cause.
-        Cause cause = new Cause.ByRequest(REQUEST, now.truncatedTo(ChronoUnit.HOURS));
-        return journal.planAtOnce(container.ref(), candidate.generation(), cause,
+        Cause cause = new Cause.ByRequest(REQUEST_ID, now.truncatedTo(ChronoUnit.HOURS));
+        return journal.planUnthrottled(container.ref(), candidate.generation(), cause,
                 new Movement.Tier(open.name(), open.fingerprint(), open.storageClass(), Duration.ZERO,
                         candidate.tieredTo()))
                 // A refusal is final if nothing has changed.
-                || !candidate.intended() && candidates.exact(container.ref(), key, version)
+                || !candidate.intended() && candidates.findVersion(container.ref(), key, version)
                         .filter(after -> after.intended() || !after.target().equals(candidate.target())).isEmpty();
     }
 

@@ -45,9 +45,9 @@ public final class Retainer {
         Instant now = time.instant();
         policy.lock(facts, now).ifPresent(wanted -> {
             RuleTally tally = tallies.apply(wanted.rule());
-            tally.matched(version.generation().length());
+            tally.addMatched(version.generation().length());
             if (isDue(version, wanted, now)) {
-                tally.due(version.generation().length());
+                tally.addDue(version.generation().length());
                 page.computeIfAbsent(tally, _ -> new ArrayList<>()).add(new Expiry.Retaining(version.generation().key(),
                         version.generation().version(), version.touched(), retention(wanted)));
             } else if (!version.retention().orElseThrow().covers(retention(wanted))) {
@@ -57,7 +57,7 @@ public final class Retainer {
     }
 
     /** The facts of a version once the run has locked it. */
-    Facts locked(Candidate version, Facts facts) {
+    Facts factsAfterLock(Candidate version, Facts facts) {
         Instant now = time.instant();
         return policy.lock(facts, now).filter(wanted -> isDue(version, wanted, now))
                 .map(wanted -> facts.lockedAtLeastUntil(wanted.until())).orElse(facts);
@@ -78,13 +78,13 @@ public final class Retainer {
     }
 
     /** Locks the queued versions. */
-    void carryOut() throws ObjectStoreException {
+    void applyLocks() throws ObjectStoreException {
         for (Map.Entry<RuleTally, List<Expiry.Retaining>> due : page.entrySet()) {
             OptionalLong locked = lockable && inForce.getAsBoolean()
                     ? expiry.retain(container.ref(), due.getValue())
                     : OptionalLong.of(0);
             lockable &= locked.isPresent();
-            due.getKey().planned(locked.orElse(0));
+            due.getKey().addPlanned(locked.orElse(0));
             missed += due.getValue().size() - locked.orElse(0);
         }
         page.clear();
@@ -94,7 +94,7 @@ public final class Retainer {
     List<Problem> problems() {
         List<Problem> problems = new ArrayList<>();
         if (!lockable) {
-            problems.add(new Problem(Problem.Kind.HINDERS, unlockable(container.name().value())));
+            problems.add(new Problem(Problem.Kind.HINDERS, noObjectLockMessage(container.name().value())));
         } else if (missed > 0) {
             problems.add(new Problem(Problem.Kind.WAITS,
                     "bucket %s: %,d of its versions are not locked yet, because they or the policy changed during the run; the next run tries again"
@@ -109,7 +109,7 @@ public final class Retainer {
         return problems;
     }
 
-    public static String unlockable(String bucket) {
+    public static String noObjectLockMessage(String bucket) {
         return "bucket " + bucket
                 + " has no object lock, so no rule can lock its objects; enable versioning and object lock"
                 + " (PutObjectLockConfiguration), or narrow \"applies\"";

@@ -27,25 +27,25 @@ final class RuleTally {
         unknown = before.unknown();
     }
 
-    void matched(long size) {
+    void addMatched(long size) {
         matched++;
         bytes += size;
     }
 
-    void due(long size) {
+    void addDue(long size) {
         due++;
         dueBytes += size;
     }
 
-    void planned(long objects) {
+    void addPlanned(long objects) {
         planned += objects;
     }
 
-    void unknown() {
+    void addUnknown() {
         unknown++;
     }
 
-    RunReport.RuleCount count() {
+    RunReport.RuleCount toRuleCount() {
         return new RunReport.RuleCount(rule, matched, bytes, due, dueBytes, planned, unknown);
     }
 }

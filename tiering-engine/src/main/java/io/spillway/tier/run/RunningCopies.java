@@ -14,7 +14,7 @@ import io.spillway.tier.journal.IntentJournal;
 
 /** Lets a node's runs wait for protecting copies. A version has one open intent at most, so its move must follow its copy. */
 public final class RunningCopies {
-    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     /** All runs share this waiting time in each period, because they also wait for one another. */
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final Duration PERIOD = Duration.ofMinutes(5);
@@ -33,18 +33,18 @@ public final class RunningCopies {
         this.isProtected = isProtected;
     }
 
-    boolean mayBeIn(ContainerEntry bucket) {
+    boolean isProtected(ContainerEntry bucket) {
         return isProtected.test(bucket);
     }
 
     /** Waits for the version's copy, and returns what still keeps a move from being planned. */
-    Obstacle await(ContainerRef bucket, Generation version, RunCourse course) throws ObjectStoreException {
-        Optional<Intent> open = journal.open(bucket, version);
-        while (open.filter(Intent::copies).isPresent()) {
-            if (!takePoll() || !course.goesOn() || !Waits.sleep(POLL)) {
+    Obstacle await(ContainerRef bucket, Generation version, RunControl control) throws ObjectStoreException {
+        Optional<Intent> open = journal.findOpenIntent(bucket, version);
+        while (open.filter(Intent::makesProtectionCopy).isPresent()) {
+            if (!takePoll() || !control.shouldContinue() || !Waits.sleep(POLL_INTERVAL)) {
                 return Obstacle.COPY;
             }
-            open = journal.open(bucket, version);
+            open = journal.findOpenIntent(bucket, version);
         }
         return open.isPresent() ? Obstacle.MOVE : Obstacle.NONE;
     }
@@ -52,7 +52,7 @@ public final class RunningCopies {
     private synchronized boolean takePoll() {
         if (System.nanoTime() - periodEnd >= 0) {
             periodEnd = System.nanoTime() + PERIOD.toNanos();
-            pollsLeft = MAX_WAIT.dividedBy(POLL);
+            pollsLeft = MAX_WAIT.dividedBy(POLL_INTERVAL);
         }
         return pollsLeft-- > 0;
     }

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.Problem;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
@@ -36,7 +36,7 @@ public final class Spending {
             use -> List.of(use.window.period, use.window.begin, use.window.unit, use.amount, use.full ? "full" : "open",
                     use.limit));
 
-    private final KeptTexts texts;
+    private final StateStore stateStore;
     private final PolicyVersions prices;
     private final InstantSource time;
 
@@ -45,8 +45,8 @@ public final class Spending {
 
     private record StoredUse(Window window, double amount, boolean full, String limit) {}
 
-    public Spending(KeptTexts texts, PolicyVersions prices, InstantSource time) {
-        this.texts = texts;
+    public Spending(StateStore stateStore, PolicyVersions prices, InstantSource time) {
+        this.stateStore = stateStore;
         this.prices = prices;
         this.time = time;
     }
@@ -54,18 +54,18 @@ public final class Spending {
     /** Limits how much one policy run may move. */
     public interface Allowance {
         /** The allowance of a policy without a budget. */
-        Allowance ALL = (_, _, _) -> Optional.empty();
+        Allowance UNLIMITED = (_, _, _) -> Optional.empty();
 
         /**
          * Charges a move to the budget if it fits.
          *
-         * @param needed whether it frees space on full disks, and so ignores the limit
+         * @param mandatory whether it frees space on full disks, and so ignores the limit
          * @return why it must wait; empty if it may proceed
          */
-        Optional<Problem> take(String target, long bytes, boolean needed);
+        Optional<Problem> tryCharge(String target, long bytes, boolean mandatory);
 
         /** Saves the charges. Call it before planning the moves. */
-        default void keep() throws ObjectStoreException {}
+        default void save() throws ObjectStoreException {}
     }
 
     /**
@@ -73,19 +73,19 @@ public final class Spending {
      *
      * @param until when they resume; empty if an operator must act
      */
-    public record Waits(String reason, Optional<Instant> until) {}
+    public record WaitReason(String reason, Optional<Instant> until) {}
 
     /** Returns a message for each target that is blocked because it has no price in the budget's currency. */
-    public List<String> unpriced(Policy policy) {
+    public List<String> describeUnpriced(Policy policy) {
         return policy.budget().limits().stream().filter(limit -> limit.currency().isPresent())
                 .flatMap(limit -> policy.rules().stream().map(Rule::then).filter(Action.Tier.class::isInstance)
                         .map(action -> ((Action.Tier) action).target()).distinct()
                         .filter(target -> price(target, 0, limit, prices::price).isEmpty())
-                        .map(target -> unpriced(target, limit)))
+                        .map(target -> describeUnpriced(target, limit)))
                 .toList();
     }
 
-    private static String unpriced(String target, Limit limit) {
+    private static String describeUnpriced(String target, Limit limit) {
         return "the cost of a move to target " + target + " in " + limit.currency().orElseThrow()
                 + " is unknown, so nothing goes there under the budget of " + limit
                 + "; give its prices with spillway target prices set or prices.contract, or write the budget as a size";
@@ -99,34 +99,34 @@ public final class Spending {
 
     /** Returns the budget available to a run of the policy now. */
     public Allowance allowance(Policy policy) throws ObjectStoreException {
-        return policy.budget().limits().isEmpty() ? Allowance.ALL : new Counted(policy, used(policy, time.instant()));
+        return policy.budget().limits().isEmpty() ? Allowance.UNLIMITED : new BudgetAllowance(policy, loadUsage(policy, time.instant()));
     }
 
     /** Returns why the policy's moves are blocked by its budget, if they are. */
-    public Optional<Waits> waits(Policy policy) throws ObjectStoreException {
-        List<String> unpriced = unpriced(policy);
+    public Optional<WaitReason> waitReason(Policy policy) throws ObjectStoreException {
+        List<String> unpriced = describeUnpriced(policy);
         if (!unpriced.isEmpty()) {
-            return Optional.of(new Waits(unpriced.getFirst(), Optional.empty()));
+            return Optional.of(new WaitReason(unpriced.getFirst(), Optional.empty()));
         }
         return policy.budget().limits().isEmpty()
                 ? Optional.empty()
-                : used(policy, time.instant()).stream().filter(used -> used.full).findFirst()
-                        .map(used -> new Waits(used.reason(), Optional.of(used.until)));
+                : loadUsage(policy, time.instant()).stream().filter(used -> used.full).findFirst()
+                        .map(used -> new WaitReason(used.reason(), Optional.of(used.until)));
     }
 
     /** Returns the usage of each budget limit in the period that contains the instant. */
     public Map<Limit, Double> spent(Policy policy, Instant instant) {
-        return used(policy, instant).stream().collect(Collectors.toMap(used -> used.limit, used -> used.amount));
+        return loadUsage(policy, instant).stream().collect(Collectors.toMap(used -> used.limit, used -> used.amount));
     }
 
-    private List<Used> used(Policy policy, Instant now) {
+    private List<LimitUsage> loadUsage(Policy policy, Instant now) {
         Budget budget = policy.budget();
-        List<Used> all = new ArrayList<>();
-        List<StoredUse> lines = ROWS.in(texts).find(policy.name()).orElse(List.of());
+        List<LimitUsage> all = new ArrayList<>();
+        List<StoredUse> lines = ROWS.in(stateStore).find(policy.name()).orElse(List.of());
         for (Limit limit : budget.limits()) {
-            Used used = new Used(limit, new Window(limit.period().name().toLowerCase(Locale.ROOT),
-                    budget.begin(limit, now).toString(), limit.currency().orElse("bytes")),
-                    budget.next(limit, now));
+            LimitUsage used = new LimitUsage(limit, new Window(limit.period().name().toLowerCase(Locale.ROOT),
+                    budget.periodStart(limit, now).toString(), limit.currency().orElse("bytes")),
+                    budget.nextPeriodStart(limit, now));
             lines.stream().filter(line -> line.window.equals(used.key)).findFirst().ifPresent(used::read);
             all.add(used);
         }
@@ -134,14 +134,14 @@ public final class Spending {
     }
 
     /** The usage of one limit in its current period. */
-    private static final class Used {
+    private static final class LimitUsage {
         private final Limit limit;
         private final Window key;
         private final Instant until;
         private double amount;
         private boolean full;
 
-        Used(Limit limit, Window key, Instant until) {
+        LimitUsage(Limit limit, Window key, Instant until) {
             this.limit = limit;
             this.key = key;
             this.until = until;
@@ -158,7 +158,7 @@ public final class Spending {
         }
 
         boolean fits(double more) {
-            return limit.fitting(amount, more) > 0;
+            return limit.remainingMoves(amount, more) > 0;
         }
 
         String reason() {
@@ -166,30 +166,30 @@ public final class Spending {
         }
     }
 
-    private final class Counted implements Allowance {
+    private final class BudgetAllowance implements Allowance {
         private final Policy policy;
-        private final List<Used> used;
+        private final List<LimitUsage> used;
         private final Map<String, Optional<MovePrice>> known = new HashMap<>();
         private boolean changed;
 
-        Counted(Policy policy, List<Used> used) {
+        BudgetAllowance(Policy policy, List<LimitUsage> used) {
             this.policy = policy;
             this.used = used;
         }
 
         @Override
-        public Optional<Problem> take(String target, long bytes, boolean needed) {
+        public Optional<Problem> tryCharge(String target, long bytes, boolean mandatory) {
             double[] more = new double[used.size()];
             for (int i = 0; i < more.length; i++) {
                 Limit limit = used.get(i).limit;
                 @Nullable
                 Money price = limit.currency().isEmpty() ? Money.of((double) bytes) : price(target, bytes, limit);
-                if (price == null && !needed) {
-                    return Optional.of(new Problem(Problem.Kind.HINDERS, unpriced(target, limit)));
+                if (price == null && !mandatory) {
+                    return Optional.of(new Problem(Problem.Kind.HINDERS, describeUnpriced(target, limit)));
                 }
                 more[i] = price == null ? 0 : price.amount();
             }
-            for (int i = 0; i < more.length && !needed; i++) {
+            for (int i = 0; i < more.length && !mandatory; i++) {
                 if (!used.get(i).fits(more[i])) {
                     changed |= !used.get(i).full;
                     used.get(i).full = true;
@@ -210,9 +210,9 @@ public final class Spending {
         }
 
         @Override
-        public void keep() throws ObjectStoreException {
+        public void save() throws ObjectStoreException {
             if (changed) {
-                ROWS.in(texts).put(policy.name(), used.stream().map(Used::line).toList());
+                ROWS.in(stateStore).put(policy.name(), used.stream().map(LimitUsage::line).toList());
                 changed = false;
             }
         }

@@ -22,9 +22,9 @@ import io.spillway.tier.journal.IntentJournal;
 final class StoragePolicyChanges {
     private final IntentJournal journal;
     private final BooleanSupplier inForce;
-    private final Map<By, List<Candidate>> page = new LinkedHashMap<>();
+    private final Map<ChangeGroup, List<Candidate>> page = new LinkedHashMap<>();
 
-    private record By(String rule, StoragePolicyName storagePolicy) {}
+    private record ChangeGroup(String rule, StoragePolicyName storagePolicy) {}
 
     /** @param inForce whether the run's policy version is still current; a newer one may hold these objects */
     StoragePolicyChanges(IntentJournal journal, BooleanSupplier inForce) {
@@ -35,26 +35,26 @@ final class StoragePolicyChanges {
     /** Returns whether the version needs a change. A recalled version is exempt during its stay. */
     static boolean isDue(Candidate version, Action.Store then, Instant instant) {
         return version.storagePolicy().filter(has -> !has.value().equals(then.storagePolicy())).isPresent()
-                && !Expirer.stays(version, instant);
+                && !Expirer.hasActiveStay(version, instant);
     }
 
     void add(Candidate version, String rule, Action.Store then) {
-        page.computeIfAbsent(new By(rule, new StoragePolicyName(then.storagePolicy())), _ -> new ArrayList<>())
+        page.computeIfAbsent(new ChangeGroup(rule, new StoragePolicyName(then.storagePolicy())), _ -> new ArrayList<>())
                 .add(version);
     }
 
     /**
      * Applies the queued changes.
      *
-     * @param told receives each rule's number of changed versions
+     * @param listener receives each rule's number of changed versions
      * @return whether nothing was left for a later run
      */
-    boolean carryOut(ContainerRef container, ObjLongConsumer<String> told) throws ObjectStoreException {
+    boolean applyChanges(ContainerRef container, ObjLongConsumer<String> listener) throws ObjectStoreException {
         boolean done = page.isEmpty() || inForce.getAsBoolean();
         if (done) {
-            for (Map.Entry<By, List<Candidate>> wanted : page.entrySet()) {
-                told.accept(wanted.getKey().rule(),
-                        journal.store(container, wanted.getKey().storagePolicy(), wanted.getValue()));
+            for (Map.Entry<ChangeGroup, List<Candidate>> wanted : page.entrySet()) {
+                listener.accept(wanted.getKey().rule(),
+                        journal.setStoragePolicy(container, wanted.getKey().storagePolicy(), wanted.getValue()));
             }
         }
         page.clear();
@@ -62,7 +62,7 @@ final class StoragePolicyChanges {
     }
 
     /** Starts a bucket, discarding anything left from a failed one. */
-    void enter() {
+    void beginBucket() {
         page.clear();
     }
 }

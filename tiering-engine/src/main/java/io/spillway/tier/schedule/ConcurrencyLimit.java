@@ -12,108 +12,108 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
  */
 final class ConcurrencyLimit {
     /** This concurrency is safe for any target. */
-    static final int FIRST = 4;
+    static final int INITIAL_SLOTS = 4;
     /** After this long without progress, callers stop waiting for a slot. */
-    static final Duration HANGS = Duration.ofSeconds(10);
+    static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
     /** An added slot is kept if throughput grows by this factor. */
-    private static final double WORTH = 1.05;
+    private static final double MIN_THROUGHPUT_GAIN = 1.05;
     /** Throughput is measured for at least this long, and over several moves per slot. */
-    private static final Duration COUNTED = Duration.ofSeconds(10);
-    private static final int MOVES = 4;
+    private static final Duration MIN_SAMPLE_TIME = Duration.ofSeconds(10);
+    private static final int MIN_MOVES_PER_SLOT = 4;
     /** The limit is probed again after this time, because the network or load may have changed. */
-    private static final Duration SETTLED = Duration.ofMinutes(10);
+    private static final Duration REPROBE_INTERVAL = Duration.ofMinutes(10);
 
-    private final int most;
+    private final int maxSlots;
     private final LongSupplier nanos;
     @GuardedBy("this")
     private int slots;
     @GuardedBy("this")
-    private int forLine;
+    private int lineConcurrency;
     @GuardedBy("this")
-    private int taken;
+    private int slotsInUse;
     @GuardedBy("this")
-    private long changed;
+    private long lastActivityNanos;
     /** When the current measurement began. The next three fields hold its totals. */
     @GuardedBy("this")
-    private long begun;
+    private long sampleStartNanos;
     @GuardedBy("this")
-    private long arrived;
+    private long sampleBytes;
     @GuardedBy("this")
-    private int ended;
+    private int sampleMoves;
     @GuardedBy("this")
-    private boolean missed;
+    private boolean wasSaturated;
     /** Whether the route has stalled and made no progress since. */
     @GuardedBy("this")
     private boolean hung;
     /** Whether a caller gave up waiting, and must be woken after the next progress. */
     @GuardedBy("this")
-    private boolean passedOver;
+    private boolean callerGaveUp;
     /** The bytes per nanosecond before the last slot was added. */
     @GuardedBy("this")
-    private double before;
+    private double previousThroughput;
     @GuardedBy("this")
-    private boolean added;
+    private boolean slotAdded;
     @GuardedBy("this")
-    private long settled;
+    private long settledAtNanos;
 
     /** @param nanos a monotonic clock */
-    ConcurrencyLimit(int most, LongSupplier nanos) {
-        this.most = most;
+    ConcurrencyLimit(int maxSlots, LongSupplier nanos) {
+        this.maxSlots = maxSlots;
         this.nanos = nanos;
-        this.slots = Math.min(FIRST, most);
-        this.changed = nanos.getAsLong();
-        this.begun = changed;
-        this.settled = changed;
+        this.slots = Math.min(INITIAL_SLOTS, maxSlots);
+        this.lastActivityNanos = nanos.getAsLong();
+        this.sampleStartNanos = lastActivityNanos;
+        this.settledAtNanos = lastActivityNanos;
     }
 
     /** Waits for a slot. Returns false on a timeout, or if the route has stalled. */
-    synchronized boolean take(Duration limit) throws InterruptedException {
+    synchronized boolean tryAcquire(Duration limit) throws InterruptedException {
         long end = nanos.getAsLong() + limit.toNanos();
-        while (taken >= count()) {
-            missed = true;
-            long left = Math.min(end - nanos.getAsLong(), untilStandStill());
+        while (slotsInUse >= currentLimit()) {
+            wasSaturated = true;
+            long left = Math.min(end - nanos.getAsLong(), nanosUntilStall());
             if (left <= 0) {
-                hung = standStill();
-                passedOver = true;
+                hung = isStalled();
+                callerGaveUp = true;
                 return false;
             }
             TimeUnit.MILLISECONDS.timedWait(this, 1 + TimeUnit.NANOSECONDS.toMillis(left));
         }
-        taken++;
-        changed = nanos.getAsLong();
+        slotsInUse++;
+        lastActivityNanos = nanos.getAsLong();
         return true;
     }
 
     /** Waits until all slots are free. Returns false if the route has stalled. */
-    synchronized boolean awaitEnd() throws InterruptedException {
-        while (taken > 0) {
-            if (standStill()) {
+    synchronized boolean awaitIdleUnlessStalled() throws InterruptedException {
+        while (slotsInUse > 0) {
+            if (isStalled()) {
                 hung = true;
-                passedOver = true;
+                callerGaveUp = true;
                 return false;
             }
-            TimeUnit.MILLISECONDS.timedWait(this, 1 + TimeUnit.NANOSECONDS.toMillis(untilStandStill()));
+            TimeUnit.MILLISECONDS.timedWait(this, 1 + TimeUnit.NANOSECONDS.toMillis(nanosUntilStall()));
         }
         return true;
     }
 
     @GuardedBy("this")
-    private long untilStandStill() {
-        return hung ? 0 : HANGS.toNanos() - (nanos.getAsLong() - changed);
+    private long nanosUntilStall() {
+        return hung ? 0 : STALL_TIMEOUT.toNanos() - (nanos.getAsLong() - lastActivityNanos);
     }
 
-    synchronized void goesOn() {
-        changed = nanos.getAsLong();
+    synchronized void recordProgress() {
+        lastActivityNanos = nanos.getAsLong();
         hung = false;
     }
 
-    synchronized boolean hang() {
-        return taken >= count() && standStill();
+    synchronized boolean isFullAndStalled() {
+        return slotsInUse >= currentLimit() && isStalled();
     }
 
     /** Returns whether running moves have made no progress within the stall timeout. */
-    synchronized boolean standStill() {
-        return taken > 0 && untilStandStill() <= 0;
+    synchronized boolean isStalled() {
+        return slotsInUse > 0 && nanosUntilStall() <= 0;
     }
 
     /**
@@ -122,48 +122,48 @@ final class ConcurrencyLimit {
      * @param work the amount completed; 0 after a failure
      * @return whether a caller that gave up waiting should be woken
      */
-    synchronized boolean give(long work) {
-        taken--;
-        boolean wanted = passedOver && work > 0;
+    synchronized boolean release(long work) {
+        slotsInUse--;
+        boolean shouldWake = callerGaveUp && work > 0;
         if (work > 0) {
             hung = false;
-            passedOver = false;
+            callerGaveUp = false;
         }
-        changed = nanos.getAsLong();
-        arrived += work;
-        ended++;
-        if (ended >= MOVES * slots && changed - begun >= COUNTED.toNanos()) {
-            if (missed && forLine == 0) {
-                compare((double) arrived / (changed - begun));
+        lastActivityNanos = nanos.getAsLong();
+        sampleBytes += work;
+        sampleMoves++;
+        if (sampleMoves >= MIN_MOVES_PER_SLOT * slots && lastActivityNanos - sampleStartNanos >= MIN_SAMPLE_TIME.toNanos()) {
+            if (wasSaturated && lineConcurrency == 0) {
+                adjustLimit((double) sampleBytes / (lastActivityNanos - sampleStartNanos));
             }
-            begun = changed;
-            arrived = 0;
-            ended = 0;
-            missed = false;
+            sampleStartNanos = lastActivityNanos;
+            sampleBytes = 0;
+            sampleMoves = 0;
+            wasSaturated = false;
         }
         notifyAll();
-        return wanted;
+        return shouldWake;
     }
 
     @GuardedBy("this")
-    private void compare(double now) {
-        if (now > before * WORTH) {
-            before = now;
-            added = slots < most;
-            slots += added ? 1 : 0;
-        } else if (added) {
-            added = false;
+    private void adjustLimit(double throughput) {
+        if (throughput > previousThroughput * MIN_THROUGHPUT_GAIN) {
+            previousThroughput = throughput;
+            slotAdded = slots < maxSlots;
+            slots += slotAdded ? 1 : 0;
+        } else if (slotAdded) {
+            slotAdded = false;
             slots--;
-            settled = changed;
-        } else if (changed - settled >= SETTLED.toNanos()) {
-            before = 0;
+            settledAtNanos = lastActivityNanos;
+        } else if (lastActivityNanos - settledAtNanos >= REPROBE_INTERVAL.toNanos()) {
+            previousThroughput = 0;
         }
     }
 
     /** Waits until all slots are free. Returns false on a timeout. */
-    synchronized boolean awaitNone(Duration limit) throws InterruptedException {
+    synchronized boolean awaitIdle(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
-        while (taken > 0) {
+        while (slotsInUse > 0) {
             long left = end - System.nanoTime();
             if (left <= 0) {
                 return false;
@@ -173,12 +173,12 @@ final class ConcurrencyLimit {
         return true;
     }
 
-    synchronized int count() {
-        return forLine > 0 ? Math.min(most, forLine) : slots;
+    synchronized int currentLimit() {
+        return lineConcurrency > 0 ? Math.min(maxSlots, lineConcurrency) : slots;
     }
 
     /** @param moves the concurrency that fills the network line; 0 if there is no line */
-    synchronized void follow(int moves) {
-        forLine = moves;
+    synchronized void setLineConcurrency(int moves) {
+        lineConcurrency = moves;
     }
 }

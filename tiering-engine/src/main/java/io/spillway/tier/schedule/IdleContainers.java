@@ -19,85 +19,85 @@ import io.spillway.cluster.api.transition.Intent.Movement;
  */
 public final class IdleContainers {
     /** Idle containers beyond this number are scanned in every round. */
-    public static final int MOST = 10_000;
+    public static final int MAX_CONTAINERS = 10_000;
 
-    private final ToLongFunction<ContainerRef> plans;
+    private final ToLongFunction<ContainerRef> planCount;
     private final InstantSource time;
     /** The last scan of each idle container. */
-    private final Map<ContainerRef, Look> looks = new HashMap<>();
+    private final Map<ContainerRef, ScanState> scans = new HashMap<>();
 
-    /** @param plans returns a container's count of planning calls */
-    public IdleContainers(ToLongFunction<ContainerRef> plans, InstantSource time) {
-        this.plans = plans;
+    /** @param planCount returns a container's count of planning calls */
+    public IdleContainers(ToLongFunction<ContainerRef> planCount, InstantSource time) {
+        this.planCount = planCount;
         this.time = time;
     }
 
     /** Intents with the same cause and movement wait for the same condition. */
-    private record Way(Cause cause, Movement movement) {}
+    private record WaitGroup(Cause cause, Movement movement) {}
 
     /** The result of one pass over a container, which may span several scans. */
-    private static final class Look {
-        private final long plans;
+    private static final class ScanState {
+        private final long planCount;
         /** One representative waiting intent per group. */
-        private final Map<Way, Intent> waiting = new HashMap<>();
-        private Instant release = Instant.MAX;
-        private boolean whole;
+        private final Map<WaitGroup, Intent> waiting = new HashMap<>();
+        private Instant nextRelease = Instant.MAX;
+        private boolean complete;
         /** Whether this round has seen the container; it is not seen once all its intents are closed. */
-        private boolean met = true;
+        private boolean seen = true;
 
-        Look(long plans) {
-            this.plans = plans;
+        ScanState(long planCount) {
+            this.planCount = planCount;
         }
     }
 
     /** Returns whether the container is still idle. */
-    public boolean contains(ContainerRef container, Predicate<Intent> waits) {
-        Look look = looks.get(container);
-        if (look == null) {
+    public boolean isIdle(ContainerRef container, Predicate<Intent> waits) {
+        ScanState scan = scans.get(container);
+        if (scan == null) {
             return false;
         }
-        look.met = true;
-        return look.whole && look.plans == plans.applyAsLong(container)
-                && time.instant().isBefore(look.release) && look.waiting.values().stream().allMatch(waits);
+        scan.seen = true;
+        return scan.complete && scan.planCount == planCount.applyAsLong(container)
+                && time.instant().isBefore(scan.nextRelease) && scan.waiting.values().stream().allMatch(waits);
     }
 
     /** Records that a scan of the container starts at its first intent. */
-    public void lookBegins(ContainerRef container) {
-        looks.remove(container);
-        if (looks.size() < MOST) {
-            looks.put(container, new Look(plans.applyAsLong(container)));
+    public void beginScan(ContainerRef container) {
+        scans.remove(container);
+        if (scans.size() < MAX_CONTAINERS) {
+            scans.put(container, new ScanState(planCount.applyAsLong(container)));
         }
     }
 
-    void waits(Intent intent) {
-        Look look = looks.get(intent.container());
-        if (look != null) {
-            look.waiting.putIfAbsent(new Way(intent.cause(), intent.movement()), intent);
+    void recordWaiting(Intent intent) {
+        ScanState scan = scans.get(intent.container());
+        if (scan != null) {
+            scan.waiting.putIfAbsent(new WaitGroup(intent.cause(), intent.movement()), intent);
         }
     }
 
-    public void releasedLater(ContainerRef container, Instant due) {
-        Look look = looks.get(container);
-        if (look != null && due.isBefore(look.release)) {
-            look.release = due;
+    public void recordFutureRelease(ContainerRef container, Instant due) {
+        ScanState scan = scans.get(container);
+        if (scan != null && due.isBefore(scan.nextRelease)) {
+            scan.nextRelease = due;
         }
     }
 
     /** Records that the container has runnable work. */
-    public void works(ContainerRef container) {
-        looks.remove(container);
+    public void markActive(ContainerRef container) {
+        scans.remove(container);
     }
 
-    public void lookEnds(ContainerRef container) {
-        Look look = looks.get(container);
-        if (look != null) {
-            look.whole = true;
+    public void endScan(ContainerRef container) {
+        ScanState scan = scans.get(container);
+        if (scan != null) {
+            scan.complete = true;
         }
     }
 
     /** Drops the containers that this round has not seen. */
-    public void roundEnds() {
-        looks.values().removeIf(look -> !look.met);
-        looks.values().forEach(look -> look.met = false);
+    public void endRound() {
+        scans.values().removeIf(scan -> !scan.seen);
+        scans.values().forEach(scan -> scan.seen = false);
     }
 }

@@ -28,9 +28,9 @@ import org.slf4j.LoggerFactory;
 /** One scan of open intents: starts the moves that can run, releases what is due, and counts what remains. */
 final class IntentScan implements OpenIntents.Visitor {
     /** A release batch has this many intents, plus the rest of its last pack. */
-    private static final int BATCH = 4096;
+    private static final int RELEASE_BATCH_SIZE = 4096;
     /** A closed window or exhausted budget is noticed within this time. */
-    private static final Duration ASKED_AGAIN = Duration.ofMillis(50);
+    private static final Duration DECISION_CACHE_TTL = Duration.ofMillis(50);
     private static final Logger LOG = LoggerFactory.getLogger(IntentScan.class);
 
     private final MoveWorkers workers;
@@ -45,7 +45,7 @@ final class IntentScan implements OpenIntents.Visitor {
     private final Predicate<Intent> awaited;
     private final Map<ReleaseGroup, List<Intent>> due = new HashMap<>();
     /** The last decision is cached, because thousands of consecutive intents share a rule and target. */
-    private @Nullable Waiting waiting;
+    private @Nullable CachedDecision lastDecision;
     private long moving;
     private long unreadable;
     private ReleaseCount released = new ReleaseCount(0, 0, 0, 0);
@@ -54,7 +54,7 @@ final class IntentScan implements OpenIntents.Visitor {
     private record ReleaseGroup(String target, boolean awaited) {}
 
     /** A cached decision on whether intents of one cause and movement must wait. */
-    private record Waiting(Cause cause, Movement movement, boolean waits, long since) {}
+    private record CachedDecision(Cause cause, Movement movement, boolean waits, long since) {}
 
     /**
      * Prepares a scan.
@@ -80,8 +80,8 @@ final class IntentScan implements OpenIntents.Visitor {
     }
 
     /** Returns the unfinished work that the scan saw; some may have finished since. */
-    Left left() {
-        return new Left(moving, released, unreadable);
+    RemainingWork remainingWork() {
+        return new RemainingWork(moving, released, unreadable);
     }
 
     /**
@@ -90,49 +90,49 @@ final class IntentScan implements OpenIntents.Visitor {
      * @param moving the number of runnable intents
      * @param unreadable the number of unreadable containers
      */
-    record Left(long moving, ReleaseCount releases, long unreadable) {
-        boolean nothing() {
+    record RemainingWork(long moving, ReleaseCount releases, long unreadable) {
+        boolean isEmpty() {
             return moving == 0 && releases.waiting() == 0 && releases.revoked() == 0 && unreadable == 0;
         }
     }
 
     @Override
-    public boolean goesOn() {
+    public boolean shouldContinue() {
         return System.nanoTime() - endNanos < 0;
     }
 
     @Override
-    public boolean passesOver(ContainerRef container) {
-        if (idle.contains(container, intent -> gate.waits(intent).isPresent() || isPaused(intent, paused))) {
+    public boolean shouldSkip(ContainerRef container) {
+        if (idle.isIdle(container, intent -> gate.blockedUntil(intent).isPresent() || isPaused(intent, paused))) {
             return true;
         }
-        idle.lookBegins(container);
-        waiting = null;
+        idle.beginScan(container);
+        lastDecision = null;
         return false;
     }
 
     @Override
-    public void intent(Intent intent) throws InterruptedException {
+    public void visit(Intent intent) throws InterruptedException {
         switch (intent.state()) {
             case Committed committed -> {
                 if (committed.releaseDue().isAfter(dueAt.apply(intent.cause()))) {
-                    idle.releasedLater(intent.container(), committed.releaseDue());
+                    idle.recordFutureRelease(intent.container(), committed.releaseDue());
                 } else {
-                    idle.works(intent.container());
+                    idle.markActive(intent.container());
                     release(intent, committed);
                 }
             }
             case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ -> {
                 // An intent that waits for its window is not counted. A later scan finds it again.
-                if (waits(intent)) {
+                if (mustWait(intent)) {
                     return;
                 }
                 if (isPaused(intent, paused)) {
-                    idle.waits(intent);
+                    idle.recordWaiting(intent);
                     return;
                 }
-                idle.works(intent.container());
-                if (restores.rests(intent)) {
+                idle.markActive(intent.container());
+                if (restores.isDeferred(intent)) {
                     return;
                 }
                 moving += restores.mayTakeLong(intent) || !awaited.test(intent) ? 0 : 1;
@@ -147,28 +147,28 @@ final class IntentScan implements OpenIntents.Visitor {
     }
 
     @Override
-    public void releaseWaits(ContainerRef container, Instant due) {
-        idle.releasedLater(container, due);
+    public void onFutureRelease(ContainerRef container, Instant due) {
+        idle.recordFutureRelease(container, due);
     }
 
-    private boolean waits(Intent intent) {
+    private boolean mustWait(Intent intent) {
         if (!(intent.state() instanceof TransitionState.Planned && intent.cause() instanceof Cause.ByRule)) {
-            return asked(intent);
+            return checkGate(intent);
         }
-        Waiting last = waiting;
+        CachedDecision last = lastDecision;
         long now = System.nanoTime();
-        if (last == null || now - last.since > ASKED_AGAIN.toNanos() || !last.cause.equals(intent.cause())
+        if (last == null || now - last.since > DECISION_CACHE_TTL.toNanos() || !last.cause.equals(intent.cause())
                 || !last.movement.equals(intent.movement())) {
-            last = new Waiting(intent.cause(), intent.movement(), asked(intent), now);
-            waiting = last;
+            last = new CachedDecision(intent.cause(), intent.movement(), checkGate(intent), now);
+            lastDecision = last;
         }
         return last.waits;
     }
 
-    private boolean asked(Intent intent) {
-        boolean waits = gate.waits(intent).isPresent();
+    private boolean checkGate(Intent intent) {
+        boolean waits = gate.blockedUntil(intent).isPresent();
         if (waits) {
-            idle.waits(intent);
+            idle.recordWaiting(intent);
         }
         return waits;
     }
@@ -180,8 +180,8 @@ final class IntentScan implements OpenIntents.Visitor {
                         .filter(from -> TargetRecords.members(from).stream().anyMatch(paused::contains)).isPresent();
     }
 
-    private void startRest() throws InterruptedException {
-        for (List<Intent> batch : batcher.rest()) {
+    private void startPartialBatches() throws InterruptedException {
+        for (List<Intent> batch : batcher.drainPartialBatches()) {
             start(batch);
         }
     }
@@ -191,11 +191,11 @@ final class IntentScan implements OpenIntents.Visitor {
     }
 
     @Override
-    public void endOf(ContainerRef container, boolean whole) throws InterruptedException {
+    public void onContainerEnd(ContainerRef container, boolean whole) throws InterruptedException {
         if (whole) {
-            idle.lookEnds(container);
+            idle.endScan(container);
         }
-        startRest();
+        startPartialBatches();
         for (Map.Entry<ReleaseGroup, List<Intent>> group : due.entrySet()) {
             if (!group.getValue().isEmpty()) {
                 release(container, group.getKey(), group.getValue());
@@ -205,10 +205,10 @@ final class IntentScan implements OpenIntents.Visitor {
     }
 
     @Override
-    public void unreadable(ContainerRef container, ObjectStoreException reason) throws InterruptedException {
+    public void onUnreadable(ContainerRef container, ObjectStoreException reason) throws InterruptedException {
         unreadable++;
         due.clear();
-        startRest();
+        startPartialBatches();
         LOG.warn("the open intents of bucket {} cannot be read: {}", container, reason.getMessage());
     }
 
@@ -216,7 +216,7 @@ final class IntentScan implements OpenIntents.Visitor {
         ReleaseGroup group = new ReleaseGroup(committed.remote().target(), awaited.test(intent));
         List<Intent> intents = due.computeIfAbsent(group, _ -> new ArrayList<>());
         // Never split a pack between batches, or it would be verified twice.
-        if (intents.size() >= BATCH && !((Committed) intents.getLast().state()).remote().equals(committed.remote())) {
+        if (intents.size() >= RELEASE_BATCH_SIZE && !((Committed) intents.getLast().state()).remote().equals(committed.remote())) {
             release(intent.container(), group, intents);
             intents.clear();
         }

@@ -23,19 +23,19 @@ import io.spillway.tier.move.PackLimits;
  */
 final class MoveBatcher {
     private final Function<String, PackLimits> limits;
-    private final Predicate<String> packed;
+    private final Predicate<String> usesPacks;
     /** The cached pack limits, by target. */
-    private final Map<String, PackLimits> packs = new HashMap<>();
-    private final Map<String, Boolean> known = new HashMap<>();
+    private final Map<String, PackLimits> limitsByTarget = new HashMap<>();
+    private final Map<String, Boolean> usesPacksByTarget = new HashMap<>();
     private final Map<BatchKey, Batch> open = new LinkedHashMap<>();
 
     /**
      * @param limits returns a target's pack limits
-     * @param packed whether a target uses packs
+     * @param usesPacks whether a target uses packs
      */
-    MoveBatcher(Function<String, PackLimits> limits, Predicate<String> packed) {
+    MoveBatcher(Function<String, PackLimits> limits, Predicate<String> usesPacks) {
         this.limits = limits;
-        this.packed = packed;
+        this.usesPacks = usesPacks;
     }
 
     /**
@@ -54,7 +54,7 @@ final class MoveBatcher {
             this.limits = limits;
         }
 
-        boolean takes(long length, int objects) {
+        boolean hasSpaceFor(long length, int objects) {
             return bytes + length <= limits.bytes() && intents.size() + objects <= limits.objects();
         }
     }
@@ -62,22 +62,22 @@ final class MoveBatcher {
     /** Adds an intent, and returns a batch that is ready: this intent alone, or a pack that is now full. */
     Optional<List<Intent>> add(Intent intent) {
         long length = intent.generation().length();
-        PackLimits most = packs.computeIfAbsent(switch (intent.movement()) {
+        PackLimits packLimits = limitsByTarget.computeIfAbsent(switch (intent.movement()) {
             case Movement.Tier tier -> tier.target();
             case Movement.Recall(String from) -> from;
         }, limits);
-        Optional<BatchKey> travels = length < most.bytes() && intent.state() instanceof TransitionState.Planned
+        Optional<BatchKey> batchKey = length < packLimits.bytes() && intent.state() instanceof TransitionState.Planned
                 ? key(intent)
                 : Optional.empty();
-        if (travels.isEmpty()) {
+        if (batchKey.isEmpty()) {
             return Optional.of(List.of(intent));
         }
-        BatchKey key = travels.get();
-        Batch batch = open.computeIfAbsent(key, _ -> new Batch(most));
+        BatchKey key = batchKey.get();
+        Batch batch = open.computeIfAbsent(key, _ -> new Batch(packLimits));
         Optional<List<Intent>> full = Optional.empty();
-        if (!batch.takes(length, 1)) {
+        if (!batch.hasSpaceFor(length, 1)) {
             full = Optional.of(batch.intents);
-            batch = new Batch(most);
+            batch = new Batch(packLimits);
             open.put(key, batch);
         }
         batch.intents.add(intent);
@@ -87,7 +87,7 @@ final class MoveBatcher {
 
     private Optional<BatchKey> key(Intent intent) {
         return switch (intent.movement()) {
-            case Movement.Tier tier when known.computeIfAbsent(tier.target(), packed::test) ->
+            case Movement.Tier tier when usesPacksByTarget.computeIfAbsent(tier.target(), usesPacks::test) ->
                 // Objects from another target are already grouped, so their age is ignored.
                 Optional.of(new BatchKey(Optional.of(intent.cause()), tier, tier.from().isPresent() ? 0 : age(intent)));
             case Movement.Tier _ -> Optional.empty();
@@ -96,19 +96,19 @@ final class MoveBatcher {
     }
 
     private static int age(Intent intent) {
-        return AgeClass.between(intent.generation().version().written(), intent.planned()) * AgeClass.COUNT
+        return AgeClass.between(intent.generation().version().writtenAt(), intent.planned()) * AgeClass.COUNT
                 + AgeClass.fromIntentId(intent.id());
     }
 
     /** Returns the partial batches. It merges adjacent age classes, because each pack costs requests. */
-    List<List<Intent>> rest() {
+    List<List<Intent>> drainPartialBatches() {
         List<List<Intent>> rest = new ArrayList<>();
         Map<BatchKey, Batch> joined = new HashMap<>();
         open.entrySet().stream().sorted(Comparator.comparingInt(each -> each.getKey().age())).forEach(each -> {
             BatchKey anyAge = new BatchKey(each.getKey().cause(), each.getKey().movement(), 0);
             Batch more = each.getValue();
             Batch batch = joined.get(anyAge);
-            if (batch == null || !batch.takes(more.bytes, more.intents.size())) {
+            if (batch == null || !batch.hasSpaceFor(more.bytes, more.intents.size())) {
                 joined.put(anyAge, more);
                 rest.add(more.intents);
             } else {

@@ -18,7 +18,7 @@ import io.spillway.tier.target.Targets.Evacuation;
 /** Assigns moves to the transfers that operators watch. */
 public final class MoveMeters {
     /** The ID of a recall job. Requests for single objects have others, and count together. */
-    private static final Pattern JOB = Pattern.compile("[0-9a-f]{32}");
+    private static final Pattern JOB_ID = Pattern.compile("[0-9a-f]{32}");
 
     private MoveMeters() {}
 
@@ -28,7 +28,7 @@ public final class MoveMeters {
                 new TransferId(Kind.POLICY, rule.policy(), rule.instant().truncatedTo(ChronoUnit.MILLIS).toString());
             case Cause.ByRequest(String request, var _) -> switch (movement) {
                 case Movement.Recall(String from) ->
-                    new TransferId(Kind.RECALL, from, JOB.matcher(request).matches() ? request : "");
+                    new TransferId(Kind.RECALL, from, JOB_ID.matcher(request).matches() ? request : "");
                 case Movement.Tier tier -> Evacuation.isRequest(request)
                         ? new TransferId(Kind.EVACUATION, Evacuation.source(request), "")
                         : new TransferId(Kind.MOVE, tier.target(), "");

@@ -15,7 +15,7 @@ import java.util.function.ToIntFunction;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
-import io.spillway.tier.move.Progress;
+import io.spillway.tier.move.MoveResult;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,113 +27,113 @@ final class MoveWorkers {
     private static final Logger LOG = LoggerFactory.getLogger(MoveWorkers.class);
 
     /** Throughput measurement counts each request as this many extra bytes. */
-    private static final long REQUEST = 64 << 10;
+    private static final long REQUEST_COST_BYTES = 64 << 10;
     /** After a stalled target is skipped, the others get this long before the round restarts. */
-    private static final Duration TURN = Duration.ofMinutes(1);
+    private static final Duration ROUND_RESTART_DELAY = Duration.ofMinutes(1);
 
-    private final int most;
-    private final Map<Way, ConcurrencyLimit> slots = new ConcurrentHashMap<>();
-    private volatile boolean passedOver;
+    private final int maxPerRoute;
+    private final Map<Route, ConcurrencyLimit> slots = new ConcurrentHashMap<>();
+    private volatile boolean skippedTarget;
     /** When the first batch started after a target was skipped. */
-    private volatile OptionalLong others = OptionalLong.empty();
+    private volatile OptionalLong firstStartAfterSkip = OptionalLong.empty();
     private final Set<IntentId> running = ConcurrentHashMap.newKeySet();
     /** The intents that were running when the scan began, whose rows it may read in a stale state. */
-    private volatile Set<IntentId> earlier = Set.of();
+    private volatile Set<IntentId> runningAtScanStart = Set.of();
     private final ToIntFunction<List<Intent>> toFillLine;
     /** Holds a permit once the last running batch has completed. */
     private final Semaphore drained = new Semaphore(0);
-    private final Drive drive;
+    private final BatchMover mover;
     private final Runnable wake;
     private final Executor movers;
 
     /** Moves one batch, blocking until it ends. */
     @FunctionalInterface
-    interface Drive {
+    interface BatchMover {
         /** @param partDone called after each part, so that a long batch is not mistaken for a stall */
-        Progress drive(List<Intent> batch, Runnable partDone);
+        MoveResult move(List<Intent> batch, Runnable partDone);
     }
 
     /**
      * A source and a destination, each a target or, if empty, the local volumes. Either may hang. Protection copies get
      * separate routes, so that they never wait for bulk work.
      */
-    private record Way(Optional<String> from, Optional<String> to, boolean protects) {
-        static Way of(Intent intent) {
+    private record Route(Optional<String> from, Optional<String> to, boolean protects) {
+        static Route of(Intent intent) {
             return switch (intent.movement()) {
-                case Movement.Tier tier -> new Way(tier.from(), Optional.of(tier.target()),
-                        intent.cause().names(Intent.Cause.ByRequest.PROTECT));
-                case Movement.Recall(String from) -> new Way(Optional.of(from), Optional.empty(), false);
+                case Movement.Tier tier -> new Route(tier.from(), Optional.of(tier.target()),
+                        intent.cause().isRequest(Intent.Cause.ByRequest.PROTECT));
+                case Movement.Recall(String from) -> new Route(Optional.of(from), Optional.empty(), false);
             };
         }
     }
 
     /**
-     * @param most the maximum concurrent batches per route
+     * @param maxPerRoute the maximum concurrent batches per route
      * @param wake called when a skipped route has a free slot
      */
-    MoveWorkers(int most, Executor movers, ToIntFunction<List<Intent>> toFillLine, Drive drive, Runnable wake) {
+    MoveWorkers(int maxPerRoute, Executor movers, ToIntFunction<List<Intent>> toFillLine, BatchMover mover, Runnable wake) {
         this.toFillLine = toFillLine;
-        this.most = most;
+        this.maxPerRoute = maxPerRoute;
         this.movers = movers;
-        this.drive = drive;
+        this.mover = mover;
         this.wake = wake;
     }
 
-    void roundBegins() {
-        passedOver = false;
-        others = OptionalLong.empty();
+    void beginRound() {
+        skippedTarget = false;
+        firstStartAfterSkip = OptionalLong.empty();
     }
 
     /** Returns whether the round should restart to retry a skipped target, now that the others have had their time. */
-    boolean roundIsOver() {
-        return others.isPresent() && System.nanoTime() - others.getAsLong() >= TURN.toNanos();
+    boolean shouldRestartRound() {
+        return firstStartAfterSkip.isPresent() && System.nanoTime() - firstStartAfterSkip.getAsLong() >= ROUND_RESTART_DELAY.toNanos();
     }
 
     /** Must be called before a scan reads any intent. */
-    void scanBegins() {
-        earlier = Set.copyOf(running);
+    void beginScan() {
+        runningAtScanStart = Set.copyOf(running);
     }
 
     /** Starts a batch if a slot frees up in time, leaving out intents that are running or were when the scan began. */
     void start(List<Intent> batch, Duration limit) throws InterruptedException {
-        if (batch.stream().allMatch(intent -> running.contains(intent.id()) || earlier.contains(intent.id()))) {
+        if (batch.stream().allMatch(intent -> running.contains(intent.id()) || runningAtScanStart.contains(intent.id()))) {
             return;
         }
-        ConcurrencyLimit target = slots.computeIfAbsent(Way.of(batch.getFirst()),
-                _ -> new ConcurrencyLimit(most, System::nanoTime));
-        target.follow(toFillLine.applyAsInt(batch));
-        if (!target.take(limit)) {
-            passedOver |= target.hang();
+        ConcurrencyLimit target = slots.computeIfAbsent(Route.of(batch.getFirst()),
+                _ -> new ConcurrencyLimit(maxPerRoute, System::nanoTime));
+        target.setLineConcurrency(toFillLine.applyAsInt(batch));
+        if (!target.tryAcquire(limit)) {
+            skippedTarget |= target.isFullAndStalled();
             return;
         }
         List<Intent> free = batch.stream()
-                .filter(intent -> !earlier.contains(intent.id()) && running.add(intent.id())).toList();
+                .filter(intent -> !runningAtScanStart.contains(intent.id()) && running.add(intent.id())).toList();
         if (free.isEmpty()) {
-            boolean _ = target.give(0);
+            boolean _ = target.release(0);
             return;
         }
-        if (passedOver && others.isEmpty()) {
-            others = OptionalLong.of(System.nanoTime());
+        if (skippedTarget && firstStartAfterSkip.isEmpty()) {
+            firstStartAfterSkip = OptionalLong.of(System.nanoTime());
         }
         movers.execute(() -> run(free, target));
     }
 
     /** Returns whether any route has stalled. */
-    boolean standStill() {
-        return slots.values().stream().anyMatch(ConcurrencyLimit::standStill);
+    boolean isStalled() {
+        return slots.values().stream().anyMatch(ConcurrencyLimit::isStalled);
     }
 
     /** Returns whether the intent's route has stalled. */
-    boolean standStill(Intent intent) {
-        ConcurrencyLimit way = slots.get(Way.of(intent));
-        return way != null && way.standStill();
+    boolean isStalled(Intent intent) {
+        ConcurrencyLimit route = slots.get(Route.of(intent));
+        return route != null && route.isStalled();
     }
 
     /** Waits until no batch runs, or the timeout ends. None may be started meanwhile. */
-    boolean awaitQuiet(Duration limit) throws InterruptedException {
+    boolean awaitIdle(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         for (ConcurrencyLimit target : slots.values()) {
-            if (!target.awaitNone(Duration.ofNanos(Math.max(0, end - System.nanoTime())))) {
+            if (!target.awaitIdle(Duration.ofNanos(Math.max(0, end - System.nanoTime())))) {
                 return false;
             }
         }
@@ -141,7 +141,7 @@ final class MoveWorkers {
     }
 
     /** Sleeps, but returns true as soon as all running batches have completed. */
-    boolean awaitArrival(Duration pause) throws InterruptedException {
+    boolean awaitCompletion(Duration pause) throws InterruptedException {
         return drained.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
     }
 
@@ -149,12 +149,12 @@ final class MoveWorkers {
         Intent first = batch.getFirst();
         long work = 0;
         try {
-            switch (drive.drive(batch, target::goesOn)) {
-                case Progress.Arrived _ ->
-                    work = REQUEST + batch.stream().mapToLong(intent -> intent.generation().length()).sum();
-                case Progress.Dropped(String reason) ->
+            switch (mover.move(batch, target::recordProgress)) {
+                case MoveResult.Finished _ ->
+                    work = REQUEST_COST_BYTES + batch.stream().mapToLong(intent -> intent.generation().length()).sum();
+                case MoveResult.Dropped(String reason) ->
                     LOG.debug("{} of {} was dropped: {}", first.id(), first.generation().key(), reason);
-                case Progress.Waiting(String reason) ->
+                case MoveResult.Waiting(String reason) ->
                     LOG.debug("{} of {} waits: {}", first.id(), first.generation().key(), reason);
             }
         } catch (RuntimeException e) {
@@ -166,7 +166,7 @@ final class MoveWorkers {
             if (work > 0 && running.isEmpty() && drained.availablePermits() == 0) {
                 drained.release();
             }
-            if (target.give(work)) {
+            if (target.release(work)) {
                 wake.run();
             }
         }

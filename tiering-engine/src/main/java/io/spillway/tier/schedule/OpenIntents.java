@@ -17,8 +17,8 @@ import io.spillway.cluster.api.transition.Transitions;
 
 /** Walks the open intents of the namespace, page by page, in the order of the work index. */
 final class OpenIntents {
-    private static final int CONTAINERS = 100;
-    private static final int INTENTS = 200;
+    private static final int CONTAINER_PAGE_SIZE = 100;
+    private static final int INTENT_PAGE_SIZE = 200;
 
     private final Transitions transitions;
     private final Instant releasedBy;
@@ -32,21 +32,21 @@ final class OpenIntents {
     /** Receives the scanned intents. It may block, which slows the scan. */
     interface Visitor {
         /** Returns false to end the scan early. */
-        boolean goesOn();
+        boolean shouldContinue();
 
         /** Returns whether the container is idle. Otherwise it is scanned from its first intent. */
-        boolean passesOver(ContainerRef container);
+        boolean shouldSkip(ContainerRef container);
 
-        void intent(Intent intent) throws InterruptedException;
+        void visit(Intent intent) throws InterruptedException;
 
         /** Reports the earliest of some releases that were skipped. */
-        default void releaseWaits(ContainerRef container, Instant due) {}
+        default void onFutureRelease(ContainerRef container, Instant due) {}
 
         /** @param whole whether all of the container's intents were visited; otherwise a later scan continues there */
-        void endOf(ContainerRef container, boolean whole) throws InterruptedException;
+        void onContainerEnd(ContainerRef container, boolean whole) throws InterruptedException;
 
         /** Reports a container whose intents cannot be read now; the scan continues with the next one. */
-        void unreadable(ContainerRef container, ObjectStoreException reason) throws InterruptedException;
+        void onUnreadable(ContainerRef container, ObjectStoreException reason) throws InterruptedException;
     }
 
     /**
@@ -66,38 +66,38 @@ final class OpenIntents {
     static final class Round {
         private Optional<Position> next = Optional.of(Position.START);
         /** Containers that a scan has left in the middle. */
-        private final Deque<Position> begun = new ArrayDeque<>();
+        private final Deque<Position> unfinished = new ArrayDeque<>();
 
         /** All containers that needed several scans. They are not restarted, so that the round ends. */
         private final Set<ContainerRef> large = new HashSet<>();
 
         /** Rescans the other containers for new work, because a large one may take hours. */
-        void lookAround() {
-            if (next.isEmpty() && !begun.isEmpty()) {
+        void rescanOtherContainers() {
+            if (next.isEmpty() && !unfinished.isEmpty()) {
                 next = Optional.of(Position.START);
             }
         }
 
         boolean isOver() {
-            return next.isEmpty() && begun.isEmpty();
+            return next.isEmpty() && unfinished.isEmpty();
         }
 
         /** Where the next scan begins, while the round is not over. */
-        Position at() {
-            return next.orElseGet(begun::getFirst);
+        Position cursor() {
+            return next.orElseGet(unfinished::getFirst);
         }
 
         /** Records where the last scan stopped. */
-        void stopped(Optional<Position> where) {
+        void recordStop(Optional<Position> where) {
             Optional<Position> middle = where.filter(position -> position.intent().isPresent());
             if (next.isEmpty()) {
-                begun.removeFirst();
+                unfinished.removeFirst();
             } else {
                 next = middle.isPresent()
                         ? middle.map(position -> new Position(position.container(), Optional.empty()))
                         : where;
             }
-            middle.ifPresent(begun::addLast);
+            middle.ifPresent(unfinished::addLast);
             middle.flatMap(Position::container).ifPresent(large::add);
         }
     }
@@ -107,54 +107,54 @@ final class OpenIntents {
      * Returns where it stopped; empty if it finished.
      */
     Optional<Position> walk(Visitor visitor, Round round) throws ObjectStoreException, InterruptedException {
-        Position from = round.at();
+        Position from = round.cursor();
         if (from.intent().isPresent()) {
-            return Optional.of(readable(from.container().orElseThrow(), from.intent(), visitor))
+            return Optional.of(tryScanContainer(from.container().orElseThrow(), from.intent(), visitor))
                     .filter(at -> at.intent().isPresent());
         }
         Optional<ContainerRef> last = from.container();
-        List<ContainerRef> page = transitions.containersWithOpenIntents(last, CONTAINERS);
+        List<ContainerRef> page = transitions.containersWithOpenIntents(last, CONTAINER_PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerRef container : page) {
-                if (!visitor.goesOn()) {
+                if (!visitor.shouldContinue()) {
                     return Optional.of(new Position(last, Optional.empty()));
                 }
-                if (!round.large.contains(container) && !visitor.passesOver(container)) {
-                    Position at = readable(container, Optional.empty(), visitor);
+                if (!round.large.contains(container) && !visitor.shouldSkip(container)) {
+                    Position at = tryScanContainer(container, Optional.empty(), visitor);
                     if (at.intent().isPresent()) {
                         return Optional.of(at);
                     }
                 }
                 last = Optional.of(container);
             }
-            page = transitions.containersWithOpenIntents(last, CONTAINERS);
+            page = transitions.containersWithOpenIntents(last, CONTAINER_PAGE_SIZE);
         }
         return Optional.empty();
     }
 
-    private Position readable(ContainerRef container, Optional<IntentId> after, Visitor visitor)
+    private Position tryScanContainer(ContainerRef container, Optional<IntentId> after, Visitor visitor)
             throws InterruptedException {
         try {
-            return new Position(Optional.of(container), container(container, after, visitor));
+            return new Position(Optional.of(container), scanContainer(container, after, visitor));
         } catch (ObjectStoreException e) {
-            visitor.unreadable(container, e);
+            visitor.onUnreadable(container, e);
             return new Position(Optional.of(container), Optional.empty());
         }
     }
 
     /** Scans a container, and returns the last intent visited if time ran out. */
-    private Optional<IntentId> container(ContainerRef container, Optional<IntentId> from, Visitor visitor)
+    private Optional<IntentId> scanContainer(ContainerRef container, Optional<IntentId> from, Visitor visitor)
             throws ObjectStoreException, InterruptedException {
         Optional<IntentId> after = from;
         do {
-            DueIntents page = transitions.due(container, after, INTENTS, releasedBy);
-            page.nextRelease().ifPresent(due -> visitor.releaseWaits(container, due));
+            DueIntents page = transitions.dueIntents(container, after, INTENT_PAGE_SIZE, releasedBy);
+            page.nextRelease().ifPresent(due -> visitor.onFutureRelease(container, due));
             for (Intent intent : page.intents()) {
-                visitor.intent(intent);
+                visitor.visit(intent);
             }
             after = page.next();
-        } while (after.isPresent() && visitor.goesOn());
-        visitor.endOf(container, after.isEmpty());
+        } while (after.isPresent() && visitor.shouldContinue());
+        visitor.onContainerEnd(container, after.isEmpty());
         return after;
     }
 }

@@ -15,15 +15,15 @@ import io.spillway.tier.archive.ArchiveRestores;
  * a restore completes, and periodically.
  */
 public final class PendingRestores {
-    private static final Duration LONGEST_REST = Duration.ofMinutes(10);
+    private static final Duration MAX_DEFERRAL = Duration.ofMinutes(10);
 
     private final ArchiveRestores restores;
     private final Predicate<String> archives;
     private final InstantSource clock;
     private boolean restoring;
-    private boolean resting;
-    private long done = -1;
-    private Instant driven = Instant.MIN;
+    private boolean deferring;
+    private long completedRestores = -1;
+    private Instant lastRetryAt = Instant.MIN;
 
     /** @param archives whether this target, or one of this pair, has an archive class */
     public PendingRestores(ArchiveRestores restores, Predicate<String> archives, InstantSource clock) {
@@ -33,21 +33,21 @@ public final class PendingRestores {
     }
 
     /** Starts a round. Only one thread at a time may run rounds and scans. */
-    void roundBegins() {
+    void beginRound() {
         Instant now = clock.instant();
-        long doneNow = restores.done();
-        restoring = restores.underWay() > 0;
-        resting = restoring && doneNow == done && now.isBefore(driven.plus(LONGEST_REST));
-        if (!resting) {
-            done = doneNow;
-            driven = now;
+        long doneNow = restores.completedCount();
+        restoring = restores.runningCount() > 0;
+        deferring = restoring && doneNow == completedRestores && now.isBefore(lastRetryAt.plus(MAX_DEFERRAL));
+        if (!deferring) {
+            completedRestores = doneNow;
+            lastRetryAt = now;
         }
     }
 
     /** Returns whether this round skips the intent. */
-    boolean rests(Intent intent) {
-        return resting && mayNeedRestore(intent)
-                && intent.state() instanceof TransitionState.Planned && intent.planned().isBefore(driven);
+    boolean isDeferred(Intent intent) {
+        return deferring && mayNeedRestore(intent)
+                && intent.state() instanceof TransitionState.Planned && intent.planned().isBefore(lastRetryAt);
     }
 
     /** Returns whether the intent may wait days for a restore, so that callers should not wait for it. */

@@ -44,7 +44,7 @@ public final class ReleaseWorkers {
     private final Map<String, ConcurrencyLimit> releasing = new ConcurrentHashMap<>();
     private final Map<String, ConcurrencyLimit> backingUp = new ConcurrentHashMap<>();
     /** The targets that still need a namespace backup. */
-    private final Set<String> owedBackups = ConcurrentHashMap.newKeySet();
+    private final Set<String> pendingBackups = ConcurrentHashMap.newKeySet();
     private final Set<Thread> running = ConcurrentHashMap.newKeySet();
     private final ThreadFactory threads = Thread.ofPlatform().daemon().name("releases-", 0).factory();
     private volatile boolean closed;
@@ -63,13 +63,13 @@ public final class ReleaseWorkers {
     /** Releases as many intents as possible. Those of a stalled target count as waiting. */
     ReleaseCount release(ContainerRef container, String target, List<Intent> due) throws InterruptedException {
         var count = new AtomicReference<>(new ReleaseCount(0, 0, due.size(), 0));
-        with(target, releasing, slot -> {
-            ReleaseCount done = releaser.release(container, target, due, slot::goesOn);
+        runInSlot(target, releasing, slot -> {
+            ReleaseCount done = releaser.release(container, target, due, slot::recordProgress);
             count.set(done);
             if (done.backups() > 0) {
-                owedBackups.add(target);
+                pendingBackups.add(target);
             }
-            relief.released(localBytes(due) / due.size() * done.released());
+            relief.recordRelease(localBytes(due) / due.size() * done.released());
             return (long) done.released() + done.revoked() + done.backups();
         });
         return count.get();
@@ -86,8 +86,8 @@ public final class ReleaseWorkers {
      * without it.
      */
     void backUpNamespace() throws InterruptedException {
-        for (String target : owedBackups) {
-            with(target, backingUp, _ -> backUpNamespace(target) ? 1 : 0);
+        for (String target : pendingBackups) {
+            runInSlot(target, backingUp, _ -> backUpNamespace(target) ? 1 : 0);
         }
     }
 
@@ -97,25 +97,25 @@ public final class ReleaseWorkers {
             return false;
         }
         try {
-            owedBackups.remove(targetName);
+            pendingBackups.remove(targetName);
             Backup _ = backups.backUpNamespace(target.get());
             return true;
         } catch (CloudException e) {
-            owedBackups.add(targetName);
-            breaker.failed(target.get(), e);
+            pendingBackups.add(targetName);
+            breaker.recordFailure(target.get(), e);
             LOG.warn("the namespace could not be backed up to target {}: {}", targetName, e.getMessage());
         } catch (IOException | ObjectStoreException e) {
-            owedBackups.add(targetName);
+            pendingBackups.add(targetName);
             LOG.warn("the namespace could not be backed up to target {}: {}", targetName, e.getMessage());
         }
         return false;
     }
 
     /** Runs work in the target's slot unless it is busy, and waits until the work ends or stalls. */
-    private void with(String target, Map<String, ConcurrencyLimit> slots, ToLongFunction<ConcurrencyLimit> work)
+    private void runInSlot(String target, Map<String, ConcurrencyLimit> slots, ToLongFunction<ConcurrencyLimit> work)
             throws InterruptedException {
         ConcurrencyLimit slot = slots.computeIfAbsent(target, _ -> new ConcurrencyLimit(1, System::nanoTime));
-        if (closed || !slot.take(Duration.ZERO)) {
+        if (closed || !slot.tryAcquire(Duration.ZERO)) {
             return;
         }
         Thread thread = threads.newThread(() -> {
@@ -126,39 +126,39 @@ public final class ReleaseWorkers {
                 LOG.error("releases to target {} failed because of an internal error", target, e);
             } finally {
                 running.remove(Thread.currentThread());
-                if (slot.give(done)) {
+                if (slot.release(done)) {
                     wake.run();
                 }
             }
         });
         running.add(thread);
         thread.start();
-        boolean _ = slot.awaitEnd();
+        boolean _ = slot.awaitIdleUnlessStalled();
     }
 
     /** Returns whether releases to any target have stalled. */
-    boolean standStill() {
-        return releasing.values().stream().anyMatch(ConcurrencyLimit::standStill);
+    boolean isStalled() {
+        return releasing.values().stream().anyMatch(ConcurrencyLimit::isStalled);
     }
 
     /** Returns whether releases to this target have stalled. */
-    boolean standStill(String target) {
+    boolean isStalled(String target) {
         ConcurrencyLimit slot = releasing.get(target);
-        return slot != null && slot.standStill();
+        return slot != null && slot.isStalled();
     }
 
     /** Starts no more work, and interrupts the running threads. */
-    void end() {
+    void stop() {
         closed = true;
         running.forEach(Thread::interrupt);
     }
 
     /** Waits until no work runs. Returns false on a timeout. */
-    boolean awaitQuiet(Duration limit) throws InterruptedException {
+    boolean awaitIdle(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
         for (Map<String, ConcurrencyLimit> slots : List.of(releasing, backingUp)) {
             for (ConcurrencyLimit slot : slots.values()) {
-                if (!slot.awaitNone(Duration.ofNanos(Math.max(0, end - System.nanoTime())))) {
+                if (!slot.awaitIdle(Duration.ofNanos(Math.max(0, end - System.nanoTime())))) {
                     return false;
                 }
             }

@@ -25,8 +25,8 @@ import io.spillway.line.pace.Backoff;
 import io.spillway.tier.evacuate.Evacuator;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.move.MovePipeline;
-import io.spillway.tier.move.Progress;
-import io.spillway.tier.pace.ClientsFirst;
+import io.spillway.tier.move.MoveResult;
+import io.spillway.tier.pace.MoveThrottle;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.release.ReleaseCount;
 import io.spillway.tier.run.PolicyGate;
@@ -45,18 +45,18 @@ public final class TransitionScheduler {
     private static final Duration MAX_IDLE_IN_CLUSTER = Duration.ofMinutes(10);
 
     /** The backoff between a waiting run's passes. It starts short, because small moves finish quickly. */
-    private static final Backoff PAUSES = new Backoff(Duration.ofMillis(5), Duration.ofSeconds(2));
+    private static final Backoff SETTLE_BACKOFF = new Backoff(Duration.ofMillis(5), Duration.ofSeconds(2));
     /** A scan over a large backlog yields after this time, so that a waiting run and new releases get their turn. */
     private static final Duration MAX_SCAN = Duration.ofSeconds(10);
 
     /** New work in other buckets waits at most this long behind a large backlog. */
     private static final Duration FAIRNESS_INTERVAL = Duration.ofMinutes(1);
 
-    private static final int EARLY_RELEASES = 1000;
+    private static final int RELEASE_PAGE_SIZE = 1000;
 
     private final Transitions transitions;
     private final InstantSource time;
-    private final Leadership turn;
+    private final Leadership leadership;
     private final IntentJournal journal;
     private final MovePipeline moves;
     private final RecallJobs jobs;
@@ -64,7 +64,7 @@ public final class TransitionScheduler {
     private final PendingRestores restores;
     private final PolicyGate gate;
     private final Evacuator evacuator;
-    private final ClientsFirst clients;
+    private final MoveThrottle throttle;
     private final TargetCircuitBreaker breaker;
     private final MoveWorkers workers;
     private final ReentrantLock scanLock = new ReentrantLock();
@@ -72,13 +72,13 @@ public final class TransitionScheduler {
     private volatile boolean closed;
 
     /** Creates an idle scheduler; {@code wake} asks for the next round at once. */
-    public TransitionScheduler(Transitions transitions, InstantSource time, Leadership turn, IntentJournal journal,
+    public TransitionScheduler(Transitions transitions, InstantSource time, Leadership leadership, IntentJournal journal,
             MovePipeline moves, RecallJobs jobs, ReleaseWorkers releases, PendingRestores restores,
-            PolicyGate gate, Evacuator evacuator, ClientsFirst clients, TargetCircuitBreaker breaker, int parallelMoves,
+            PolicyGate gate, Evacuator evacuator, MoveThrottle throttle, TargetCircuitBreaker breaker, int parallelMoves,
             Executor movers, Runnable wake) {
         this.transitions = transitions;
         this.time = time;
-        this.turn = turn;
+        this.leadership = leadership;
         this.journal = journal;
         this.moves = moves;
         this.jobs = jobs;
@@ -86,7 +86,7 @@ public final class TransitionScheduler {
         this.restores = restores;
         this.gate = gate;
         this.evacuator = evacuator;
-        this.clients = clients;
+        this.throttle = throttle;
         this.breaker = breaker;
         this.workers = new MoveWorkers(parallelMoves, movers, moves.admission()::batchesToFillLine, this::runBatch,
                 wake);
@@ -95,44 +95,44 @@ public final class TransitionScheduler {
 
     private IdleContainers newIdleContainers() {
         // Other nodes plan moves too, for writes with a storage class, and this node's journal does not count those.
-        return new IdleContainers(container -> journal.plans(container)
-                + (turn.place().isPresent() ? time.millis() / MAX_IDLE_IN_CLUSTER.toMillis() : 0), time);
+        return new IdleContainers(container -> journal.planCount(container)
+                + (leadership.nodeLabel().isPresent() ? time.millis() / MAX_IDLE_IN_CLUSTER.toMillis() : 0), time);
     }
 
     /** Stops starting work. */
-    public void end() {
+    public void stop() {
         closed = true;
-        releases.end();
+        releases.stop();
     }
 
     /** Waits for running moves and releases. Returns false on a timeout. */
-    public boolean awaitQuiet(Duration limit) throws InterruptedException {
+    public boolean awaitIdle(Duration limit) throws InterruptedException {
         long end = System.nanoTime() + limit.toNanos();
-        return workers.awaitQuiet(limit)
-                && releases.awaitQuiet(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
+        return workers.awaitIdle(limit)
+                && releases.awaitIdle(Duration.ofNanos(Math.max(0, end - System.nanoTime())));
     }
 
     /** Runs rounds until no new work appears. */
     public void run() throws ObjectStoreException, InterruptedException {
         do {
             runRound();
-        } while (!closed && (workers.roundIsOver() || evacuator.plan()));
+        } while (!closed && (workers.shouldRestartRound() || evacuator.plan()));
     }
 
     private void runRound() throws ObjectStoreException, InterruptedException {
         var round = new OpenIntents.Round();
-        workers.roundBegins();
-        long lookedAround = System.nanoTime();
-        while (!round.isOver() && !closed && !workers.roundIsOver()) {
-            if (System.nanoTime() - lookedAround >= FAIRNESS_INTERVAL.toNanos()) {
-                round.lookAround();
-                lookedAround = System.nanoTime();
+        workers.beginRound();
+        long lastRescanNanos = System.nanoTime();
+        while (!round.isOver() && !closed && !workers.shouldRestartRound()) {
+            if (System.nanoTime() - lastRescanNanos >= FAIRNESS_INTERVAL.toNanos()) {
+                round.rescanOtherContainers();
+                lastRescanNanos = System.nanoTime();
             }
             scan(round, idle, Instant.MIN, _ -> false, _ -> true, MAX_SCAN)
-                    .ifPresent(result -> round.stopped(result.stopped()));
+                    .ifPresent(result -> round.recordStop(result.stopped()));
         }
         if (round.isOver()) {
-            idle.roundEnds();
+            idle.endRound();
         }
     }
 
@@ -141,7 +141,7 @@ public final class TransitionScheduler {
         var batcher = new MoveBatcher(moves.admission()::limits, moves.admission()::usesPacks);
         List<List<Intent>> batches = new ArrayList<>();
         planned.forEach(intent -> batcher.add(intent).ifPresent(batches::add));
-        batches.addAll(batcher.rest());
+        batches.addAll(batcher.drainPartialBatches());
         long end = System.nanoTime() + limit.toNanos();
         for (List<Intent> batch : batches) {
             if (!closed) {
@@ -152,7 +152,7 @@ public final class TransitionScheduler {
 
     /** Releases the local copies of committed moves under a prefix, without waiting for their grace period. */
     public void releaseEarly(ContainerRef container, String prefix) throws ObjectStoreException, InterruptedException {
-        List<Intent> page = transitions.open(container, Optional.empty(), EARLY_RELEASES);
+        List<Intent> page = transitions.openIntents(container, Optional.empty(), RELEASE_PAGE_SIZE);
         while (!page.isEmpty() && !closed) {
             Map<String, List<Intent>> byTarget = new TreeMap<>();
             for (Intent intent : page) {
@@ -165,7 +165,7 @@ public final class TransitionScheduler {
             for (Map.Entry<String, List<Intent>> due : byTarget.entrySet()) {
                 ReleaseCount _ = releases.release(container, due.getKey(), due.getValue());
             }
-            page = transitions.open(container, Optional.of(page.getLast().id()), EARLY_RELEASES);
+            page = transitions.openIntents(container, Optional.of(page.getLast().id()), RELEASE_PAGE_SIZE);
         }
         releases.backUpNamespace();
     }
@@ -176,17 +176,17 @@ public final class TransitionScheduler {
         long end = System.nanoTime() + limit.toNanos();
         int pauses = 1;
         var round = new OpenIntents.Round();
-        boolean nothing = true;
+        boolean nothingLeft = true;
         while (true) {
             Optional<ScanResult> result = scan(round, newIdleContainers(), instant,
-                    cause -> cause instanceof Cause.ByRule rule && isOf(rule, policy),
-                    intent -> intent.cause() instanceof Cause.ByRule rule ? isOf(rule, policy) : !isHeldUp(intent),
+                    cause -> cause instanceof Cause.ByRule rule && belongsToPolicy(rule, policy),
+                    intent -> intent.cause() instanceof Cause.ByRule rule ? belongsToPolicy(rule, policy) : !isBlockedByTarget(intent),
                     Duration.ofNanos(Math.max(0, end - System.nanoTime())));
             if (result.isPresent()) {
-                round.stopped(result.get().stopped());
-                nothing &= result.get().left().nothing();
+                round.recordStop(result.get().stopped());
+                nothingLeft &= result.get().left().isEmpty();
             }
-            if (round.isOver() && nothing) {
+            if (round.isOver() && nothingLeft) {
                 return true;
             }
             if (System.nanoTime() - end >= 0 || closed) {
@@ -194,8 +194,8 @@ public final class TransitionScheduler {
             }
             if (round.isOver()) {
                 round = new OpenIntents.Round();
-                nothing = true;
-                pauses = workers.awaitArrival(PAUSES.after(pauses)) ? 1 : pauses + 1;
+                nothingLeft = true;
+                pauses = workers.awaitCompletion(SETTLE_BACKOFF.after(pauses)) ? 1 : pauses + 1;
             }
         }
     }
@@ -205,7 +205,7 @@ public final class TransitionScheduler {
      *
      * @param stopped where it ran out of time; empty if it finished
      */
-    private record ScanResult(Optional<OpenIntents.Position> stopped, IntentScan.Left left) {}
+    private record ScanResult(Optional<OpenIntents.Position> stopped, IntentScan.RemainingWork left) {}
 
     /**
      * Runs the next scan of a round; empty if another scan held the lock until the limit.
@@ -220,11 +220,11 @@ public final class TransitionScheduler {
         }
         ScanResult result;
         try {
-            Duration most = limit.compareTo(MAX_SCAN) < 0 ? limit : MAX_SCAN;
-            workers.scanBegins();
+            Duration scanLimit = limit.compareTo(MAX_SCAN) < 0 ? limit : MAX_SCAN;
+            workers.beginScan();
             moves.admission().beginScan();
-            if (round.at().equals(OpenIntents.Position.START)) {
-                restores.roundBegins();
+            if (round.cursor().equals(OpenIntents.Position.START)) {
+                restores.beginRound();
                 jobs.holdPaused();
             }
             Instant now = time.instant();
@@ -232,8 +232,8 @@ public final class TransitionScheduler {
             Function<Cause, Instant> dueAt = cause -> runsAhead.test(cause) ? horizon : now;
             var scan = new IntentScan(workers, new MoveBatcher(moves.admission()::limits, moves.admission()::usesPacks),
                     releases,
-                    gate, idle, restores, evacuator.paused(), dueAt, awaited, most);
-            result = new ScanResult(new OpenIntents(transitions, horizon).walk(scan, round), scan.left());
+                    gate, idle, restores, evacuator.pausedTargets(), dueAt, awaited, scanLimit);
+            result = new ScanResult(new OpenIntents(transitions, horizon).walk(scan, round), scan.remainingWork());
         } finally {
             scanLock.unlock();
         }
@@ -241,38 +241,38 @@ public final class TransitionScheduler {
         return Optional.of(result);
     }
 
-    private Progress runBatch(List<Intent> batch, Runnable partDone) {
-        if (turn.peers().isElsewhere(batch.getFirst().container())) {
-            return new Progress.Waiting("another node leads the bucket's group now");
+    private MoveResult runBatch(List<Intent> batch, Runnable partDone) {
+        if (leadership.peers().isLedElsewhere(batch.getFirst().container())) {
+            return new MoveResult.Waiting("another node leads the bucket's group now");
         }
         try {
             // Catch up with the root group, which stores policies, budgets and rate limits.
-            turn.peers().awaitRoot();
+            leadership.peers().awaitRoot();
         } catch (ObjectStoreException e) {
-            return new Progress.Waiting(String.valueOf(e.getMessage()));
+            return new MoveResult.Waiting(String.valueOf(e.getMessage()));
         }
         try (var _ = MoveMeters.begin(batch)) {
-            return drive(batch, partDone);
+            return moveWhenAllowed(batch, partDone);
         } finally {
             if (batch.getFirst().movement() instanceof Movement.Recall) {
-                jobs.batchEnded();
+                jobs.onBatchEnded();
             }
         }
     }
 
-    private Progress drive(List<Intent> batch, Runnable partDone) {
+    private MoveResult moveWhenAllowed(List<Intent> batch, Runnable partDone) {
         return switch (batch.getFirst().movement()) {
-            case Movement.Tier _ when batch.getFirst().cause().names(Cause.ByRequest.PROTECT) ->
-                gate.waits(batch.getFirst()).isPresent()
-                        ? new Progress.Waiting("its target's budget is used up")
-                        : ClientsFirst.atFullSpeed(() -> moves.move(batch, partDone));
+            case Movement.Tier _ when batch.getFirst().cause().isRequest(Cause.ByRequest.PROTECT) ->
+                gate.blockedUntil(batch.getFirst()).isPresent()
+                        ? new MoveResult.Waiting("its target's budget is used up")
+                        : MoveThrottle.atFullSpeed(() -> moves.move(batch, partDone));
             case Movement.Tier _ -> {
-                clients.await(batch.size() > 1,
+                throttle.awaitPermit(batch.size() > 1,
                         batch.stream().mapToLong(intent -> intent.generation().length()).sum(), partDone, () -> closed);
                 // Meanwhile its window may have closed, its budget be used up, or its evacuation paused.
-                yield gate.waits(batch.getFirst()).isPresent()
-                        || IntentScan.isPaused(batch.getFirst(), evacuator.paused())
-                                ? new Progress.Waiting("its window has closed, its budget is used up, or its evacuation is paused")
+                yield gate.blockedUntil(batch.getFirst()).isPresent()
+                        || IntentScan.isPaused(batch.getFirst(), evacuator.pausedTargets())
+                                ? new MoveResult.Waiting("its window has closed, its budget is used up, or its evacuation is paused")
                                 : moves.move(batch, partDone);
             }
             case Movement.Recall _ -> moves.move(batch, partDone);
@@ -280,17 +280,17 @@ public final class TransitionScheduler {
     }
 
     /** Returns whether any move or release shows no progress, which is also true during a large upload. */
-    public boolean standStill() {
-        return workers.standStill() || releases.standStill();
+    public boolean isStalled() {
+        return workers.isStalled() || releases.isStalled();
     }
 
     /** Returns whether a paused or stalled target blocks the intent, so that callers should not wait for it. */
-    private boolean isHeldUp(Intent intent) {
-        return workers.standStill(intent) || switch (intent.movement()) {
+    private boolean isBlockedByTarget(Intent intent) {
+        return workers.isStalled(intent) || switch (intent.movement()) {
             case Movement.Tier tier ->
-                breaker.pauses(tier.target()) || releases.standStill(tier.target())
-                        || tier.from().filter(breaker::pauses).isPresent();
-            case Movement.Recall(String from) -> breaker.pauses(from);
+                breaker.isPaused(tier.target()) || releases.isStalled(tier.target())
+                        || tier.from().filter(breaker::isPaused).isPresent();
+            case Movement.Recall(String from) -> breaker.isPaused(from);
         };
     }
 
@@ -298,7 +298,7 @@ public final class TransitionScheduler {
      * Returns whether the rule belongs to the policy. All bucket lifecycles run together under their common name
      * prefix.
      */
-    private static boolean isOf(Cause.ByRule rule, String policy) {
+    private static boolean belongsToPolicy(Cause.ByRule rule, String policy) {
         return rule.policy().equals(policy) || rule.policy().startsWith(policy + ":");
     }
 }

@@ -19,7 +19,7 @@ public final class BilledCalls {
                 (double) store.parts(),
                 Stream.of(CloudOperation.LIST, CloudOperation.UPLOADS).mapToDouble(made).sum(),
                 Stream.of(CloudOperation.OPEN, CloudOperation.STAT).mapToDouble(made).sum()
-                        + Traffic.INSPECTION * made.applyAsDouble(CloudOperation.INSPECT),
+                        + Traffic.READS_PER_INSPECTION * made.applyAsDouble(CloudOperation.INSPECT),
                 0,
                 (double) usage.of(CloudOperation.PUT).bytes(), (double) usage.of(CloudOperation.OPEN).bytes(), 0);
     }

@@ -7,14 +7,14 @@ import io.spillway.tier.pack.PackLayout;
 
 /** A target's compression setting, and the bytes that it has saved since the target was opened. */
 public final class Compression {
-    private final boolean wanted;
+    private final boolean enabled;
     private final LongAdder before = new LongAdder();
     private final LongAdder after = new LongAdder();
-    private final List<Compression> told;
+    private final List<Compression> members;
 
-    private Compression(boolean wanted, List<Compression> told) {
-        this.wanted = wanted;
-        this.told = told;
+    private Compression(boolean enabled, List<Compression> members) {
+        this.enabled = enabled;
+        this.members = members;
     }
 
     public static Compression on() {
@@ -26,16 +26,16 @@ public final class Compression {
     }
 
     /** Combines the settings of a pair, and reports savings to both members. */
-    public static Compression both(Compression first, Compression second) {
-        return new Compression(first.wanted || second.wanted, List.of(first, second));
+    public static Compression forPair(Compression first, Compression second) {
+        return new Compression(first.enabled || second.enabled, List.of(first, second));
     }
 
     public boolean isOn() {
-        return wanted;
+        return enabled;
     }
 
-    public void note(PackLayout pack) {
-        told.forEach(one -> one.note(pack));
+    public void recordUpload(PackLayout pack) {
+        members.forEach(one -> one.recordUpload(pack));
         for (PackLayout.Entry entry : pack.entries()) {
             before.add(entry.identity().length());
             after.add(entry.identity().stored());
@@ -45,7 +45,7 @@ public final class Compression {
     /** The total size of the uploaded objects before and after compression. */
     public record Sent(long before, long after) {}
 
-    public Sent sent() {
+    public Sent totals() {
         return new Sent(before.sum(), after.sum());
     }
 }

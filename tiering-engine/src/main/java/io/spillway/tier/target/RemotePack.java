@@ -14,14 +14,14 @@ import io.spillway.tier.pack.PackBytes;
 /** A pack in a target, decrypted. Small reads share requests. A failure of the target is the cause of the IOException. */
 public final class RemotePack implements PackBytes {
     /** Holds the identities of several small objects, and costs about as much as a request. */
-    private static final int WINDOW = 64 << 10;
+    private static final int READ_WINDOW_BYTES = 64 << 10;
 
     private final DecryptingReader.ClearPack pack;
     private byte[] window = new byte[0];
     private long windowAt;
 
     public RemotePack(Target target, ExactRef ref, long length) throws CloudException {
-        this.pack = target.reader().pack(ref.ref(), length);
+        this.pack = target.reader().openPack(ref.ref(), length);
     }
 
     @Override
@@ -31,12 +31,12 @@ public final class RemotePack implements PackBytes {
 
     @Override
     public InputStream open(long offset, long length) throws IOException {
-        if (length > WINDOW) {
+        if (length > READ_WINDOW_BYTES) {
             return request(offset, length);
         }
         if (offset < windowAt || offset + length > windowAt + window.length) {
-            long from = Math.clamp(length() - WINDOW, 0, offset);
-            try (InputStream in = request(from, Math.min(WINDOW, length() - from))) {
+            long from = Math.clamp(length() - READ_WINDOW_BYTES, 0, offset);
+            try (InputStream in = request(from, Math.min(READ_WINDOW_BYTES, length() - from))) {
                 window = in.readAllBytes();
                 windowAt = from;
             }

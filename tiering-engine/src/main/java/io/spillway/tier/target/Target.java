@@ -48,7 +48,7 @@ import io.spillway.tier.pack.PackName;
  * @param packs the pack size; empty for the default
  * @param pair the two members; empty for a single target
  */
-public record Target(String name, String storageClass, CloudStore store, OwnershipProof ownership,
+public record Target(String name, String storageClass, CloudStore store, OwnershipCheck ownership,
         EncryptionKeys keys, Compression compression, Layout layout, Optional<PackSize> packs, List<Target> pair) {
     /** How objects are stored in a target. */
     public enum Layout {
@@ -67,25 +67,25 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
      * @param objects 1 disables packing
      */
     public record PackSize(long bytes, int objects) {
-        private static PackSize both(PackSize first, PackSize second) {
+        private static PackSize min(PackSize first, PackSize second) {
             return new PackSize(Math.min(first.bytes, second.bytes), Math.min(first.objects, second.objects));
         }
     }
 
-    private static final CloudKey PROBE = new CloudKey("spillway-probe/writable");
+    private static final CloudKey PROBE_KEY = new CloudKey("spillway-probe/writable");
 
     public Target {
         pair = List.copyOf(pair);
     }
 
     /** Creates a single target with the pack layout. */
-    public Target(String name, String storageClass, CloudStore store, OwnershipProof ownership, EncryptionKeys keys,
+    public Target(String name, String storageClass, CloudStore store, OwnershipCheck ownership, EncryptionKeys keys,
             Compression compression) {
         this(name, storageClass, store, ownership, keys, compression, Layout.PACKS, Optional.empty(), List.of());
     }
 
     /** Returns this target with another layout and pack size for new objects. */
-    public Target with(Layout other, Optional<PackSize> size) {
+    public Target withLayout(Layout other, Optional<PackSize> size) {
         return new Target(name, storageClass, store, ownership, keys, compression, other, size, pair);
     }
 
@@ -102,12 +102,12 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
                 ? first.storageClass()
                 : NamespaceName.local(name);
         return new Target(name, shown, store, () -> {
-            first.ownership().prove();
-            second.ownership().prove();
-        }, EncryptionKeys.both(first.keys(), second.keys()),
-                Compression.both(first.compression(), second.compression()),
+            first.ownership().verify();
+            second.ownership().verify();
+        }, EncryptionKeys.forPair(first.keys(), second.keys()),
+                Compression.forPair(first.compression(), second.compression()),
                 Layout.PACKS,
-                Stream.of(first, second).flatMap(member -> member.packs().stream()).reduce(PackSize::both),
+                Stream.of(first, second).flatMap(member -> member.packs().stream()).reduce(PackSize::min),
                 List.of(first, second));
     }
 
@@ -124,8 +124,8 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
     /**
      * Returns an object's stored bytes for copying or verification. Encrypted bytes are authenticated as they are read.
      */
-    public CloudSource stored(RemoteObject remote) throws CloudException {
-        return reader().stored(exact(remote).ref(), remote.length(), remote.crc32c());
+    public CloudSource storedSource(RemoteObject remote) throws CloudException {
+        return reader().storedSource(exactRef(remote).ref(), remote.length(), remote.crc32c());
     }
 
     /**
@@ -139,18 +139,18 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
             throw new IllegalStateException("target " + name + " is not a pair");
         }
         return isEncrypted(cloudKey(remote.key()))
-                ? both.repair(exact(remote), remote.crc32c(), (member, object, length, crc32c) -> new DecryptingReader(
-                        member, keys).stored(object, length, crc32c))
-                : both.repair(exact(remote), remote.crc32c());
+                ? both.repair(exactRef(remote), remote.crc32c(), (member, object, length, crc32c) -> new DecryptingReader(
+                        member, keys).storedSource(object, length, crc32c))
+                : both.repair(exactRef(remote), remote.crc32c());
     }
 
     /** Builds the plaintext pack for a remote key, whose name shows whether it will be encrypted. */
-    public static Pack clear(CloudKey key, PackLayout layout, PackContent content) throws IOException {
+    public static Pack plaintextPack(CloudKey key, PackLayout layout, PackContent content) throws IOException {
         if (!isEncrypted(key)) {
             return Pack.of(layout, content);
         }
         // Compressed entries are decompressed once as a check. Others are checked while they are sent.
-        return layout.isCompressed() ? Pack.toEncrypt(layout, content) : Pack.unread(layout, content);
+        return layout.isCompressed() ? Pack.forEncryption(layout, content) : Pack.verifiedOnRead(layout, content);
     }
 
     public static boolean isEncrypted(CloudKey key) {
@@ -170,19 +170,19 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
         }
         EncryptionKey secret = keys.find(id.get()).orElseThrow(() -> new CloudException.Corrupt(
                 "the encryption key of \"" + key + "\" was destroyed before its bytes arrived"));
-        return EncryptedSource.under(key, clear, clear.layout(), secret);
+        return EncryptedSource.forPack(key, clear, clear.layout(), secret);
     }
 
     /** Returns whether the object is unencrypted, or its key is available. */
-    public boolean canRead(RemoteObject remote) {
+    public boolean canDecrypt(RemoteObject remote) {
         return PackName.of(cloudKey(remote.key())).flatMap(PackName::keyId).filter(id -> keys.find(id).isEmpty())
                 .isEmpty();
     }
 
     /** Verifies write access by uploading a one-byte probe, and tries to delete it. */
-    public void proveWritable() throws CloudException {
+    public void verifyWritable() throws CloudException {
         try {
-            StoredObject stored = store.put(PROBE, new BytesSource(new byte[1]), PutCondition.ALWAYS,
+            StoredObject stored = store.put(PROBE_KEY, new BytesSource(new byte[1]), PutCondition.ALWAYS,
                     new InMemoryUploadJournal());
             // A missing delete permission is reported when a real deletion fails.
             List<Removal> _ = store.delete(List.of(stored.ref()));
@@ -208,11 +208,11 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
      * Resolves a pointer to the object in this target, or to its mirror if this target is in its pair. Empty if it is
      * elsewhere.
      */
-    public Optional<RemoteObject> own(RemoteObject remote) {
+    public Optional<RemoteObject> resolve(RemoteObject remote) {
         if (remote.target().equals(name)) {
             return Optional.of(remote).filter(known -> known.fingerprint().equals(fingerprint()));
         }
-        return half(remote).map(half -> new RemoteObject(name, fingerprint(), bucket(),
+        return mirrorTag(remote).map(half -> new RemoteObject(name, fingerprint(), bucket(),
                 bucketKey(new CloudKey(remote.key())),
                 half.generation() instanceof Generation.Version(String id) ? Optional.of(id) : Optional.empty(),
                 half.generation() instanceof Generation.Tagged(String etag) ? Optional.of(etag) : Optional.empty(),
@@ -220,17 +220,17 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
     }
 
     /** Returns the checksum of this target's mirror of a paired object. */
-    public Optional<Checksum> evidence(RemoteObject paired) {
-        return half(paired).flatMap(PairTag.Half::evidence);
+    public Optional<Checksum> mirrorChecksum(RemoteObject paired) {
+        return mirrorTag(paired).flatMap(PairTag.MirrorTag::evidence);
     }
 
-    private Optional<PairTag.Half> half(RemoteObject remote) {
-        return half(remote.target(), remote.fingerprint(), new Generation.Tagged(remote.etag().orElse("-")));
+    private Optional<PairTag.MirrorTag> mirrorTag(RemoteObject remote) {
+        return mirrorTag(remote.target(), remote.fingerprint(), new Generation.Tagged(remote.etag().orElse("-")));
     }
 
-    private Optional<PairTag.Half> half(String pairName, String pairFingerprint, Generation generation) {
-        int index = place(pairName, pairFingerprint);
-        return index < 0 ? Optional.empty() : PairTag.of(generation).flatMap(tag -> tag.halves().get(index));
+    private Optional<PairTag.MirrorTag> mirrorTag(String pairName, String pairFingerprint, Generation generation) {
+        int index = indexInPair(pairName, pairFingerprint);
+        return index < 0 ? Optional.empty() : PairTag.of(generation).flatMap(tag -> tag.mirrors().get(index));
     }
 
     /** Resolves a location to the exact object or mirror in this target. */
@@ -238,21 +238,21 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
         return target.equals(name)
                 ? Optional.of(fingerprint).filter(fingerprint()::equals)
                         .map(_ -> new ExactRef(cloudKey(key), generation))
-                : half(target, fingerprint, generation).map(half -> new ExactRef(new CloudKey(key), half.generation()));
+                : mirrorTag(target, fingerprint, generation).map(half -> new ExactRef(new CloudKey(key), half.generation()));
     }
 
     /** Returns this target's index in a pair, or -1. */
-    private int place(String pairName, String pairFingerprint) {
+    private int indexInPair(String pairName, String pairFingerprint) {
         List<String> names = TargetRecords.members(pairName);
         int index = names.size() == 2 ? names.indexOf(name) : -1;
         return index >= 0 && pairFingerprint.split("\\+", -1)[index].equals(fingerprint()) ? index : -1;
     }
 
     /** Returns the relative key if the location is in this target, or in a pair that includes it. */
-    public Optional<CloudKey> keyHere(String target, String fingerprint, String bucketKey) {
+    public Optional<CloudKey> resolveKey(String target, String fingerprint, String bucketKey) {
         return target.equals(name) && fingerprint.equals(fingerprint())
                 ? Optional.of(cloudKey(bucketKey))
-                : Optional.of(bucketKey).filter(_ -> place(target, fingerprint) >= 0).map(CloudKey::new);
+                : Optional.of(bucketKey).filter(_ -> indexInPair(target, fingerprint) >= 0).map(CloudKey::new);
     }
 
     /** Strips the target's prefix. A key outside it is a bug, since the fingerprint covers the prefix. */
@@ -269,7 +269,7 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
      * Builds a pointer from the result of a put or stat. The length and CRC describe the uploaded bytes, for later
      * verification.
      */
-    public RemoteObject remote(StoredObject stored, long length, String crc32c) {
+    public RemoteObject toRemoteObject(StoredObject stored, long length, String crc32c) {
         return new RemoteObject(name, fingerprint(), bucket(), bucketKey(stored.key()), stored.version(),
                 Optional.of(stored.etag()), length, crc32c);
     }
@@ -282,12 +282,12 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
     /**
      * Returns a key's versions with this mark, newest first. It checks each one, because others may write to the key.
      */
-    public List<StoredObject> marked(CloudKey key, String mark) throws CloudException {
-        return marked(versions(key)).stream().filter(stored -> stored.mark().equals(Optional.of(mark))).toList();
+    public List<StoredObject> markedVersions(CloudKey key, String mark) throws CloudException {
+        return markedVersions(versions(key)).stream().filter(stored -> stored.mark().equals(Optional.of(mark))).toList();
     }
 
     /** Returns the versions that have any mark. Their bytes are not verified, so damaged ones are included. */
-    public List<StoredObject> marked(List<ExactRef> versions) throws CloudException {
+    public List<StoredObject> markedVersions(List<ExactRef> versions) throws CloudException {
         List<StoredObject> marked = new ArrayList<>();
         for (ExactRef version : versions) {
             try {
@@ -323,7 +323,7 @@ public record Target(String name, String storageClass, CloudStore store, Ownersh
     }
 
     /** Returns a reference to the exact generation that a pointer names. */
-    public ExactRef exact(RemoteObject remote) {
+    public ExactRef exactRef(RemoteObject remote) {
         return new ExactRef(cloudKey(remote.key()),
                 Generation.Exact.of(remote.version(), remote.etag().orElse("")));
     }

@@ -21,28 +21,28 @@ import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.alarm.AlarmBook;
 
 /**
- * Pauses a failing target. It opens, with one alarm, after {@value #PATIENCE} consecutive failures, or at once on a
+ * Pauses a failing target. It opens, with one alarm, after {@value #FAILURE_THRESHOLD} consecutive failures, or at once on a
  * denial or refusal. After the pause, one probe without user data closes it or doubles the pause. The probe reads the
  * owner marker, and after a denial also writes, since credentials or a full disk may allow only reads. A failure never
  * counts against the object being moved.
  */
 public final class TargetCircuitBreaker {
     /** A single timeout is normal; three in a row are not. */
-    static final int PATIENCE = 3;
+    static final int FAILURE_THRESHOLD = 3;
     static final Duration FIRST_PAUSE = Duration.ofSeconds(5);
     /** This bounds how long an operator waits after repairing a target. */
-    static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
+    static final Duration MAX_PAUSE = Duration.ofMinutes(5);
 
     /** A folder target reserves a twentieth of its disk for backups. */
-    private static final int KEPT_PART = 20;
-    private static final long MOST_KEPT = 1L << 30;
+    private static final int RESERVE_DIVISOR = 20;
+    private static final long MAX_RESERVED_BYTES = 1L << 30;
 
     private final Clock clock;
     private final AlarmBook alarms;
-    private final Supplier<Optional<String>> place;
+    private final Supplier<Optional<String>> nodeLabel;
     private final Map<String, State> states = new ConcurrentHashMap<>();
     /** The size of the largest rejected batch, for each target that is short of space. */
-    private final Map<String, Long> full = new ConcurrentHashMap<>();
+    private final Map<String, Long> largestRejected = new ConcurrentHashMap<>();
 
     /**
      * A target's breaker state.
@@ -51,21 +51,21 @@ public final class TargetCircuitBreaker {
      * @param denied whether it has denied or refused a request since its last successful upload
      */
     private record State(int failures, Duration pause, boolean denied, Optional<Instant> pausedSince) {
-        static final State GOOD = new State(0, FIRST_PAUSE, false, Optional.empty());
+        static final State HEALTHY = new State(0, FIRST_PAUSE, false, Optional.empty());
 
         /**
          * Returns whether the pause has ended. A clock that was set back also ends it, or it could last indefinitely.
          */
-        boolean isOver(Instant now) {
+        boolean isPauseOver(Instant now) {
             return pausedSince.filter(since -> !now.isBefore(since) && now.isBefore(since.plus(pause))).isEmpty();
         }
     }
 
-    /** @param place this node's name for alarms, since a fault such as an unmounted folder may affect only this node */
-    public TargetCircuitBreaker(Clock clock, AlarmBook alarms, Supplier<Optional<String>> place) {
+    /** @param nodeLabel this node's name for alarms, since a fault such as an unmounted folder may affect only this node */
+    public TargetCircuitBreaker(Clock clock, AlarmBook alarms, Supplier<Optional<String>> nodeLabel) {
         this.clock = clock;
         this.alarms = alarms;
-        this.place = place;
+        this.nodeLabel = nodeLabel;
     }
 
     /**
@@ -73,15 +73,15 @@ public final class TargetCircuitBreaker {
      * false.
      */
     public boolean admits(Target target) {
-        State state = states.getOrDefault(target.name(), State.GOOD);
+        State state = states.getOrDefault(target.name(), State.HEALTHY);
         if (state.pausedSince().isEmpty()) {
             return true;
         }
         Instant now = clock.instant();
-        if (!state.isOver(now)) {
+        if (!state.isPauseOver(now)) {
             return false;
         }
-        var probing = new State(state.failures(), new Backoff(state.pause(), LONGEST_PAUSE).after(2), state.denied(),
+        var probing = new State(state.failures(), new Backoff(state.pause(), MAX_PAUSE).after(2), state.denied(),
                 Optional.of(now));
         return states.replace(target.name(), state, probing) && probe(target, probing);
     }
@@ -90,31 +90,31 @@ public final class TargetCircuitBreaker {
      * Returns whether the target has space for these bytes. Some space is reserved for backups: garbage is deleted only
      * after a new backup, so a full target would otherwise stay full.
      */
-    public boolean hasRoom(Target target, long bytes) {
+    public boolean hasFreeSpace(Target target, long bytes) {
         for (Target member : target.members()) {
             if (!admits(member)) {
                 return false;
             }
             try {
                 Optional<CloudStore.Room> room = member.store().room();
-                if (room.isPresent() && !hasRoom(member, room.get(), bytes)) {
+                if (room.isPresent() && !hasFreeSpace(member, room.get(), bytes)) {
                     return false;
                 }
             } catch (CloudException e) {
-                failed(member, e);
+                recordFailure(member, e);
                 return false;
             }
         }
         return true;
     }
 
-    private boolean hasRoom(Target target, CloudStore.Room room, long bytes) {
-        long kept = Math.min(MOST_KEPT, room.total() / KEPT_PART);
+    private boolean hasFreeSpace(Target target, CloudStore.Room room, long bytes) {
+        long reserved = Math.min(MAX_RESERVED_BYTES, room.total() / RESERVE_DIVISOR);
         String subject = "room in target " + target.name();
-        Long lacking = full.get(target.name());
-        boolean fits = room.free() - bytes >= kept;
+        Long lacking = largestRejected.get(target.name());
+        boolean fits = room.free() - bytes >= reserved;
         if (!fits) {
-            full.merge(target.name(), bytes, Math::max);
+            largestRejected.merge(target.name(), bytes, Math::max);
             if (lacking == null) {
                 alarms.raise(subject,
                         ("is short: what is left of its disk (%d MiB) is reserved for backups. Objects wait"
@@ -122,31 +122,31 @@ public final class TargetCircuitBreaker {
                                 .formatted(room.free() >> 20));
             }
             // Require extra space before clearing the alarm, so that it does not flap.
-        } else if (lacking != null && room.free() - lacking >= kept + kept / 4) {
-            full.remove(target.name());
+        } else if (lacking != null && room.free() - lacking >= reserved + reserved / 4) {
+            largestRejected.remove(target.name());
             alarms.clear(subject);
         }
         return fits;
     }
 
-    public void failed(Target target, CloudException fault) {
+    public void recordFailure(Target target, CloudException fault) {
         switch (fault) {
             case CloudException.AccessDenied denied -> pause(target, denied, FIRST_PAUSE, true);
             // An archived object says nothing about the target's health.
             case CloudException.Archived _ -> {
             }
             case CloudException.Refused refused -> pause(target, refused, FIRST_PAUSE, true);
-            case CloudException.Unavailable away -> count(target, away, away.retryAfter());
-            case CloudException.OutcomeUnknown unknown -> count(target, unknown, FIRST_PAUSE);
+            case CloudException.Unavailable away -> countFailure(target, away, away.retryAfter());
+            case CloudException.OutcomeUnknown unknown -> countFailure(target, unknown, FIRST_PAUSE);
             case CloudException.NotFound _,CloudException.PreconditionFailed _,CloudException.Corrupt _ -> {
             }
         }
     }
 
     /** Records a successful upload, which closes the breaker. */
-    public void worked(Target target) {
-        State before = states.put(target.name(), State.GOOD);
-        if (before != null && !before.equals(State.GOOD)) {
+    public void recordUpload(Target target) {
+        State before = states.put(target.name(), State.HEALTHY);
+        if (before != null && !before.equals(State.HEALTHY)) {
             alarms.clear(subject(target));
         }
     }
@@ -154,16 +154,16 @@ public final class TargetCircuitBreaker {
     /**
      * Records a successful read or deletion. It does not clear a denial, because the target may still refuse uploads.
      */
-    public void answered(Target target) {
-        if (!states.getOrDefault(target.name(), State.GOOD).denied()) {
-            worked(target);
+    public void recordResponse(Target target) {
+        if (!states.getOrDefault(target.name(), State.HEALTHY).denied()) {
+            recordUpload(target);
         }
     }
 
     /** Returns whether the target is paused, without calling it. */
-    public boolean pauses(String name) {
-        State state = states.getOrDefault(name, State.GOOD);
-        return state.pausedSince().isPresent() && !state.isOver(clock.instant());
+    public boolean isPaused(String name) {
+        State state = states.getOrDefault(name, State.HEALTHY);
+        return state.pausedSince().isPresent() && !state.isPauseOver(clock.instant());
     }
 
     /** The alarm of a target that is out of service. A pair is out of service only if both of its targets are. */
@@ -175,13 +175,13 @@ public final class TargetCircuitBreaker {
     }
 
     /** Returns the targets used since startup, including pairs, which no configuration lists. */
-    public Set<String> used() {
+    public Set<String> usedTargets() {
         return Set.copyOf(states.keySet());
     }
 
     /** Drops the state and alarms of a removed target. */
-    void forget(String name) {
-        if (full.remove(name) != null) {
+    void remove(String name) {
+        if (largestRejected.remove(name) != null) {
             alarms.clear("room in target " + name);
         }
         if (states.remove(name) != null) {
@@ -198,14 +198,14 @@ public final class TargetCircuitBreaker {
 
     private boolean probe(Target target, State probing) {
         try {
-            target.ownership().prove();
+            target.ownership().verify();
             if (probing.denied()) {
-                target.proveWritable();
+                target.verifyWritable();
             }
             // The denial may concern another operation, so keep the longer pause until an upload succeeds.
             states.put(target.name(), probing.denied()
                     ? new State(0, probing.pause(), true, Optional.empty())
-                    : State.GOOD);
+                    : State.HEALTHY);
             alarms.clear(subject(target));
             return true;
         } catch (CloudException e) {
@@ -214,17 +214,17 @@ public final class TargetCircuitBreaker {
         }
     }
 
-    private void count(Target target, CloudException fault, Duration retryAfter) {
+    private void countFailure(Target target, CloudException fault, Duration retryAfter) {
         State state = states.merge(target.name(), new State(1, FIRST_PAUSE, false, Optional.empty()),
                 (old, _) -> new State(old.failures() + 1, old.pause(), old.denied(), old.pausedSince()));
-        if (state.failures() >= PATIENCE) {
+        if (state.failures() >= FAILURE_THRESHOLD) {
             pause(target, fault, retryAfter, false);
         }
     }
 
     private void pause(Target target, CloudException why, Duration atLeast, boolean denied) {
         State _ = states.compute(target.name(),
-                (_, old) -> paused(old == null ? State.GOOD : old, atLeast, denied));
+                (_, old) -> paused(old == null ? State.HEALTHY : old, atLeast, denied));
         raiseAlarm(target, why);
     }
 
@@ -238,12 +238,12 @@ public final class TargetCircuitBreaker {
     }
 
     /** Returns " at node NAME" for alarms, or an empty string on a single node. */
-    String here() {
-        return place.get().map(" at node "::concat).orElse("");
+    String nodeSuffix() {
+        return nodeLabel.get().map(" at node "::concat).orElse("");
     }
 
     private String message(CloudException why) {
-        return "paused" + here() + ": " + why.getMessage() + "; retrying automatically; moves are queued";
+        return "paused" + nodeSuffix() + ": " + why.getMessage() + "; retrying automatically; moves are queued";
     }
 
     private void raiseAlarm(Target target, CloudException failure) {

@@ -51,19 +51,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class TargetWatch {
     /** This costs a few hundred small reads per target and day. */
-    public static final Duration EVERY = Duration.ofMinutes(5);
+    public static final Duration CHECK_INTERVAL = Duration.ofMinutes(5);
     /** Failed reads trigger checks no more often than this. */
-    private static final Duration LEAST = Duration.ofSeconds(5);
+    private static final Duration MIN_CHECK_INTERVAL = Duration.ofSeconds(5);
     /** The check interval while moves are stalled or a target is unresponsive. */
-    private static final Duration SOON = Duration.ofSeconds(30);
+    private static final Duration STALLED_CHECK_INTERVAL = Duration.ofSeconds(30);
     /** Even a distant target returns its small marker within this time. */
-    private static final Duration SILENT = Duration.ofSeconds(10);
-    private static final Duration ALARMING = Duration.ofMinutes(1);
+    private static final Duration UNRESPONSIVE_AFTER = Duration.ofSeconds(10);
+    private static final Duration ALARM_AFTER = Duration.ofMinutes(1);
     /** An operator would not read more alarms than this one by one. */
-    private static final int REMEMBERED = 200;
-    private static final int PAGE = 200;
+    private static final int MAX_TRACKED_OBJECTS = 200;
+    private static final int PAGE_SIZE = 200;
     /** An alarm whose object cannot be identified expires after this time, unless a read fails again. */
-    private static final Duration UNNAMED = Duration.ofDays(1);
+    private static final Duration UNIDENTIFIED_ALARM_TTL = Duration.ofDays(1);
     private static final Logger LOG = LoggerFactory.getLogger(TargetWatch.class);
 
     private final Targets targets;
@@ -73,31 +73,31 @@ public final class TargetWatch {
     private final Clock clock;
     private final LongSupplier nanos;
     /** The running checks, at most one per target. */
-    private final Map<String, Look> looks = new ConcurrentHashMap<>();
-    private final Map<Missed, Known> missing = new ConcurrentHashMap<>();
-    private final Semaphore asked = new Semaphore(0);
+    private final Map<String, RunningCheck> runningChecks = new ConcurrentHashMap<>();
+    private final Map<MissingObject, FailedRead> missing = new ConcurrentHashMap<>();
+    private final Semaphore checkRequests = new Semaphore(0);
     /** The mirrors that reads found missing or damaged, by target. */
-    private final Map<String, Set<CloudKey>> copies = new ConcurrentHashMap<>();
+    private final Map<String, Set<CloudKey>> badMirrors = new ConcurrentHashMap<>();
     /** The reads that got no response since the last check, by target. */
     private final Map<String, Integer> unanswered = new ConcurrentHashMap<>();
 
-    private record Look(Thread thread, Instant since, long begun) {}
+    private record RunningCheck(Thread thread, Instant since, long begun) {}
 
     /** The metadata used to identify the object whose bytes are missing. */
     public record Directory(Candidates candidates, Transitions transitions, Metachunks metachunks) {}
 
     /** A remote object that a read did not find. */
-    private record Missed(String target, CloudRef ref) {}
+    private record MissingObject(String target, CloudRef ref) {}
 
     /** The user's object that depends on a missing remote object. */
-    private record Subject(ContainerRef container, ContainerName name, Generation generation) {}
+    private record AffectedVersion(ContainerRef container, ContainerName name, Generation generation) {}
 
     /**
      * The details of a failed read.
      *
      * @param subject identified by the next check; it stays empty if a restore removed the move's row
      */
-    private record Known(Optional<Subject> subject, Instant read) {}
+    private record FailedRead(Optional<AffectedVersion> subject, Instant read) {}
 
     /** @param nanos a monotonic clock */
     public TargetWatch(Targets targets, TargetCircuitBreaker breaker, AlarmBook alarms, Directory directory,
@@ -114,52 +114,52 @@ public final class TargetWatch {
     /**
      * Waits until the next check is due, or a read has failed.
      *
-     * @param standStill whether moves have stalled, which brings the check forward
+     * @param isStalled whether moves have stalled, which brings the check forward
      */
-    public void rest(BooleanSupplier standStill) throws InterruptedException {
-        TimeUnit.MILLISECONDS.sleep(LEAST.toMillis());
-        for (Duration rested = LEAST; rested.compareTo(EVERY) < 0; rested = rested.plus(LEAST)) {
-            if (asked.tryAcquire(LEAST.toMillis(), TimeUnit.MILLISECONDS)) {
-                asked.drainPermits();
+    public void awaitNextCheck(BooleanSupplier isStalled) throws InterruptedException {
+        TimeUnit.MILLISECONDS.sleep(MIN_CHECK_INTERVAL.toMillis());
+        for (Duration waited = MIN_CHECK_INTERVAL; waited.compareTo(CHECK_INTERVAL) < 0; waited = waited.plus(MIN_CHECK_INTERVAL)) {
+            if (checkRequests.tryAcquire(MIN_CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                checkRequests.drainPermits();
                 return;
             }
-            if (rested.compareTo(SOON) >= 0 && (standStill.getAsBoolean() || !looks.isEmpty())) {
+            if (waited.compareTo(STALLED_CHECK_INTERVAL) >= 0 && (isStalled.getAsBoolean() || !runningChecks.isEmpty())) {
                 return;
             }
         }
     }
 
-    public void ask() {
-        asked.release();
+    public void requestCheck() {
+        checkRequests.release();
     }
 
     /**
      * Checks every target, rechecks missing objects, and clears the alarms of deleted ones. The check of an
      * unresponsive target continues in the background, and eventually raises an alarm.
      */
-    public void look() throws ObjectStoreException {
+    public void checkAll() throws ObjectStoreException {
         Set<String> names = new TreeSet<>(targets.names());
-        names.addAll(breaker.used());
+        names.addAll(breaker.usedTargets());
         missing.keySet().forEach(missed -> names.add(missed.target()));
         try {
             // Let running checks finish first, because they may have begun before a repair.
-            await();
-            names.forEach(name -> looks.computeIfAbsent(name, this::begin));
-            await();
+            awaitRunningChecks();
+            names.forEach(name -> runningChecks.computeIfAbsent(name, this::startCheck));
+            awaitRunningChecks();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return;
         }
         // Raise inside the map operation, so that a check that ends now clears the alarm afterwards.
-        names.forEach(name -> looks.computeIfPresent(name, (_, look) -> {
-            if (nanos.getAsLong() - look.begun >= ALARMING.toNanos()) {
+        names.forEach(name -> runningChecks.computeIfPresent(name, (_, check) -> {
+            if (nanos.getAsLong() - check.begun >= ALARM_AFTER.toNanos()) {
                 alarms.raiseUnreachable("target " + name,
-                        "does not answer" + breaker.here() + " since " + look.since.truncatedTo(ChronoUnit.SECONDS)
+                        "does not answer" + breaker.nodeSuffix() + " since " + check.since.truncatedTo(ChronoUnit.SECONDS)
                                 + "; moves to and from it and reads of objects that are only there wait");
             }
-            return look;
+            return check;
         }));
-        for (AlarmBook.Version version : alarms.versions()) {
+        for (AlarmBook.Version version : alarms.versionsWithAlarms()) {
             try {
                 if (metachunks(version.container(), version.generation()).isEmpty()) {
                     alarms.clear(version);
@@ -171,84 +171,84 @@ public final class TargetWatch {
         }
     }
 
-    private void await() throws InterruptedException {
-        for (Look look : looks.values()) {
-            Duration left = SILENT.minusNanos(nanos.getAsLong() - look.begun);
+    private void awaitRunningChecks() throws InterruptedException {
+        for (RunningCheck check : runningChecks.values()) {
+            Duration left = UNRESPONSIVE_AFTER.minusNanos(nanos.getAsLong() - check.begun);
             if (left.isPositive()) {
-                boolean _ = look.thread.join(left);
+                boolean _ = check.thread.join(left);
             }
         }
     }
 
     /** Starts a check on its own thread, so that a target that hangs cannot delay the others. */
-    private Look begin(String name) {
+    private RunningCheck startCheck(String name) {
         long begun = nanos.getAsLong();
         Thread thread = Thread.ofPlatform().daemon().name("tiering-watch-" + name).unstarted(() -> {
             try {
-                targets.find(name).ifPresentOrElse(this::look, () -> breaker.forget(name));
-                for (Map.Entry<Missed, Known> each : missing.entrySet()) {
+                targets.find(name).ifPresentOrElse(this::checkTarget, () -> breaker.remove(name));
+                for (Map.Entry<MissingObject, FailedRead> each : missing.entrySet()) {
                     if (each.getKey().target().equals(name)) {
-                        lookAgainIfPossible(each.getKey(), each.getValue());
+                        tryRecheckMissing(each.getKey(), each.getValue());
                     }
                 }
             } catch (RuntimeException e) {
                 LOG.error("a check of target {} failed because of an internal error", name, e);
             } finally {
-                looks.remove(name);
-                if (nanos.getAsLong() - begun >= ALARMING.toNanos() && !breaker.pauses(name)) {
+                runningChecks.remove(name);
+                if (nanos.getAsLong() - begun >= ALARM_AFTER.toNanos() && !breaker.isPaused(name)) {
                     alarms.clear("target " + name);
                 }
             }
         });
         thread.start();
-        return new Look(thread, clock.instant(), begun);
+        return new RunningCheck(thread, clock.instant(), begun);
     }
 
-    private void lookAgainIfPossible(Missed missed, Known known) {
+    private void tryRecheckMissing(MissingObject missed, FailedRead known) {
         try {
-            lookAgain(missed, known);
+            recheckMissing(missed, known);
         } catch (ObjectStoreException e) {
-            LOG.warn("cannot check now whether {} is still missing: {}", alarm(missed), e.getMessage());
+            LOG.warn("cannot check now whether {} is still missing: {}", alarmSubject(missed), e.getMessage());
         }
     }
 
     /** Returns when an overdue health check of the target began; empty if none is overdue. */
-    public Optional<Instant> silentSince(String target) {
-        return Optional.ofNullable(looks.get(target))
-                .filter(look -> nanos.getAsLong() - look.begun >= SILENT.toNanos()).map(Look::since);
+    public Optional<Instant> unresponsiveSince(String target) {
+        return Optional.ofNullable(runningChecks.get(target))
+                .filter(check -> nanos.getAsLong() - check.begun >= UNRESPONSIVE_AFTER.toNanos()).map(RunningCheck::since);
     }
 
     /**
      * Checks a target; the breaker probes paused ones itself. On failure, earlier unanswered reads count too, because
      * each call to a hung target takes minutes.
      */
-    private void look(Target target) {
+    private void checkTarget(Target target) {
         int reads = Objects.requireNonNullElse(unanswered.remove(target.name()), 0);
-        for (int tried = 0; tried < TargetCircuitBreaker.PATIENCE && breaker.admits(target); tried++) {
+        for (int tried = 0; tried < TargetCircuitBreaker.FAILURE_THRESHOLD && breaker.admits(target); tried++) {
             try {
-                target.ownership().prove();
-                breaker.answered(target);
+                target.ownership().verify();
+                breaker.recordResponse(target);
                 // This clears the free-space alarm even when no upload is waiting.
-                boolean _ = breaker.hasRoom(target, 0);
+                boolean _ = breaker.hasFreeSpace(target, 0);
                 return;
             } catch (CloudException e) {
-                breaker.failed(target, e);
-                for (; reads > 0 && tried < TargetCircuitBreaker.PATIENCE - 1; reads--, tried++) {
-                    breaker.failed(target, e);
+                breaker.recordFailure(target, e);
+                for (; reads > 0 && tried < TargetCircuitBreaker.FAILURE_THRESHOLD - 1; reads--, tried++) {
+                    breaker.recordFailure(target, e);
                 }
             }
         }
     }
 
-    private void lookAgain(Missed missed, Known known) throws ObjectStoreException {
-        Optional<Subject> subject = known.subject().isPresent() ? known.subject() : subjectOf(missed);
+    private void recheckMissing(MissingObject missed, FailedRead known) throws ObjectStoreException {
+        Optional<AffectedVersion> subject = known.subject().isPresent() ? known.subject() : findAffectedVersion(missed);
         boolean pointed = subject.isPresent() && pointsTo(subject.get(), missed);
         if (!pointed && isShared(missed)) {
             // The object that the pack is named after has left it, but others may still need it.
             subject = Optional.empty();
         }
-        boolean wanted = subject.isPresent() ? pointed : known.read().plus(UNNAMED).isAfter(clock.instant());
-        String alarm = alarm(missed);
+        boolean wanted = subject.isPresent() ? pointed : known.read().plus(UNIDENTIFIED_ALARM_TTL).isAfter(clock.instant());
+        String alarm = alarmSubject(missed);
         Optional<Target> target = targets.find(missed.target());
         if (target.isEmpty() || !wanted) {
             missing.remove(missed);
@@ -263,7 +263,7 @@ public final class TargetWatch {
             missing.remove(missed);
             alarms.clear(alarm);
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt e) {
-            missing.put(missed, new Known(subject, known.read()));
+            missing.put(missed, new FailedRead(subject, known.read()));
             alarms.raise(alarm,
                     "is missing or was replaced, so that reads of %s fail; put it back (%s), try spillway target extract, or delete that"
                             .formatted(subject.map(found -> found.name() + "/" + found.generation().key())
@@ -272,33 +272,33 @@ public final class TargetWatch {
                             + " object if you do not need it. Spillway keeps the pointer"
                             + undeleteAdvice(target.get(), missed.ref().key()));
         } catch (CloudException e) {
-            breaker.failed(target.get(), e);
+            breaker.recordFailure(target.get(), e);
         }
     }
 
-    private static String alarm(Missed missed) {
+    private static String alarmSubject(MissingObject missed) {
         return "object " + missed.ref().key() + " in target " + missed.target();
     }
 
-    private static boolean isShared(Missed missed) {
+    private static boolean isShared(MissingObject missed) {
         return PackName.of(missed.ref().key()).filter(PackName::isShared).isPresent();
     }
 
-    private Optional<Subject> subjectOf(Missed missed) throws ObjectStoreException {
-        List<ContainerEntry> page = directory.candidates().containers(Optional.empty(), PAGE);
+    private Optional<AffectedVersion> findAffectedVersion(MissingObject missed) throws ObjectStoreException {
+        List<ContainerEntry> page = directory.candidates().containers(Optional.empty(), PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerEntry container : page) {
                 try {
                     Optional<Generation> version = versionOf(missed.ref().key(), container);
                     if (version.isPresent()) {
-                        return Optional.of(new Subject(container.ref(), container.name(), version.get()));
+                        return Optional.of(new AffectedVersion(container.ref(), container.name(), version.get()));
                     }
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
                     LOG.warn("bucket {} cannot be searched for a missing object: {}", container.name(),
                             e.getMessage());
                 }
             }
-            page = directory.candidates().containers(Optional.of(page.getLast().name()), PAGE);
+            page = directory.candidates().containers(Optional.of(page.getLast().name()), PAGE_SIZE);
         }
         return Optional.empty();
     }
@@ -316,7 +316,7 @@ public final class TargetWatch {
                 : Optional.empty();
     }
 
-    private boolean pointsTo(Subject subject, Missed missed) throws ObjectStoreException {
+    private boolean pointsTo(AffectedVersion subject, MissingObject missed) throws ObjectStoreException {
         return metachunks(subject.container(), subject.generation()).orElse(List.of()).stream()
                 .map(Metachunks.Metachunk::location)
                 .anyMatch(location -> location instanceof Location.Remote(var copy)
@@ -335,9 +335,9 @@ public final class TargetWatch {
     }
 
     /** Wraps a reader so that its failures are reported here, including those that a pair's other mirror hides. */
-    public CloudReader watched(String target, CloudReader given) {
+    public CloudReader monitorReads(String target, CloudReader given) {
         CloudReader reader = given instanceof PairedReader pair
-                ? pair.telling((member, key) -> damaged(TargetRecords.members(target).get(member), key))
+                ? pair.withDamageListener((member, key) -> recordBadMirror(TargetRecords.members(target).get(member), key))
                 : given;
         return new ForwardingCloudReader(reader) {
             @Override
@@ -345,7 +345,7 @@ public final class TargetWatch {
                 try {
                     return reader.open(ref, range);
                 } catch (CloudException e) {
-                    failed(new Missed(target, ref), e);
+                    recordFailedRead(new MissingObject(target, ref), e);
                     throw e;
                 }
             }
@@ -356,17 +356,17 @@ public final class TargetWatch {
         try {
             return target.store().undeleteAdvice(key).map(advice -> ". The pack is not lost yet: " + advice).orElse("");
         } catch (CloudException e) {
-            breaker.failed(target, e);
+            breaker.recordFailure(target, e);
             return "";
         }
     }
 
-    private void damaged(String target, CloudKey key) {
-        Set<CloudKey> missed = copies.computeIfAbsent(target, _ -> ConcurrentHashMap.newKeySet());
-        if (missed.size() < REMEMBERED) {
+    private void recordBadMirror(String target, CloudKey key) {
+        Set<CloudKey> missed = badMirrors.computeIfAbsent(target, _ -> ConcurrentHashMap.newKeySet());
+        if (missed.size() < MAX_TRACKED_OBJECTS) {
             missed.add(key);
         }
-        alarms.raise(copies(target),
+        alarms.raise(mirrorAlarmSubject(target),
                 "reads did not find %s there, or found other bytes, and went on with the copy in the"
                         .formatted(key)
                         + " other target of its pair. To repair such copies, run: spillway target audit "
@@ -377,42 +377,42 @@ public final class TargetWatch {
      * Returns whether a read found this mirror missing or corrupt since the last audit. The audit then reads it in
      * full, because its digest may still match.
      */
-    public boolean hasMissed(String target, CloudKey key) {
-        return copies.getOrDefault(target, Set.of()).contains(key);
+    public boolean isBadMirror(String target, CloudKey key) {
+        return badMirrors.getOrDefault(target, Set.of()).contains(key);
     }
 
     /** The objects that reads have found missing or replaced, by target. */
     public Map<String, Set<CloudKey>> failedReads() {
-        return missing.keySet().stream().collect(Collectors.groupingBy(Missed::target,
+        return missing.keySet().stream().collect(Collectors.groupingBy(MissingObject::target,
                 Collectors.mapping(missed -> missed.ref().key(), Collectors.toSet())));
     }
 
     /** Clears an object's failed reads after an audit has verified it. */
-    public void verified(String target, CloudKey key) {
-        for (Missed missed : List.copyOf(missing.keySet())) {
+    public void onVerified(String target, CloudKey key) {
+        for (MissingObject missed : List.copyOf(missing.keySet())) {
             if (missed.target().equals(target) && missed.ref().key().equals(key)) {
                 missing.remove(missed);
-                alarms.clear(alarm(missed));
+                alarms.clear(alarmSubject(missed));
             }
         }
     }
 
     /** Clears a target's bad mirrors after an audit, which reports any that remain. */
-    public void audited(String target) {
-        copies.remove(target);
-        alarms.clear(copies(target));
+    public void onAudited(String target) {
+        badMirrors.remove(target);
+        alarms.clear(mirrorAlarmSubject(target));
     }
 
-    private static String copies(String target) {
+    private static String mirrorAlarmSubject(String target) {
         return "copies in target " + target;
     }
 
-    private void failed(Missed missed, CloudException why) {
+    private void recordFailedRead(MissingObject missed, CloudException why) {
         switch (why) {
             case CloudException.NotFound _,CloudException.PreconditionFailed _,CloudException.Corrupt _ -> {
-                if (missing.size() < REMEMBERED) {
-                    missing.merge(missed, new Known(Optional.empty(), clock.instant()),
-                            (old, now) -> new Known(old.subject(), now.read()));
+                if (missing.size() < MAX_TRACKED_OBJECTS) {
+                    missing.merge(missed, new FailedRead(Optional.empty(), clock.instant()),
+                            (old, now) -> new FailedRead(old.subject(), now.read()));
                 }
             }
             case CloudException.Archived _ -> {
@@ -423,6 +423,6 @@ public final class TargetWatch {
                 // The health check diagnoses these failures.
             }
         }
-        asked.release();
+        checkRequests.release();
     }
 }

@@ -18,10 +18,10 @@ public interface Targets {
     }
 
     /** Why and until when no new move to a target may start. Running moves continue. */
-    record Rest(String reason, Instant until) {}
+    record MovePause(String reason, Instant until) {}
 
     /** Returns the target's current pause; empty if moves may start. */
-    default Optional<Rest> rest(String target) {
+    default Optional<MovePause> movePause(String target) {
         return Optional.empty();
     }
 
@@ -42,20 +42,20 @@ public interface Targets {
 
     /** A target is to be emptied into another one. */
     record Evacuation(String to, boolean paused) {
-        private static final String REQUEST = "target evacuate ";
+        private static final String REQUEST_PREFIX = "target evacuate ";
 
         /** Returns the request ID that marks an evacuation's moves. */
-        public static String request(String from, String to) {
-            return REQUEST + from + " --to " + to;
+        public static String requestId(String from, String to) {
+            return REQUEST_PREFIX + from + " --to " + to;
         }
 
         /** Extracts the source target from an evacuation's request ID. */
         public static String source(String request) {
-            return request.substring(REQUEST.length(), request.indexOf(' ', REQUEST.length()));
+            return request.substring(REQUEST_PREFIX.length(), request.indexOf(' ', REQUEST_PREFIX.length()));
         }
 
         public static boolean isRequest(String request) {
-            return request.startsWith(REQUEST);
+            return request.startsWith(REQUEST_PREFIX);
         }
     }
 

@@ -26,16 +26,16 @@ public final class UndeleteLookup {
     /** Returns how to get the pack back; empty if its target keeps no deleted copy, or does not answer. */
     public Optional<String> find(RemoteObject pack) {
         if (answers.size() < MAX_LOOKUPS || answers.containsKey(pack)) {
-            return answers.computeIfAbsent(pack, this::ask);
+            return answers.computeIfAbsent(pack, this::queryTarget);
         }
         return withSoftDelete.contains(pack.target())
                 ? Optional.of("other packs there are soft-deleted, so try to undelete " + pack.key() + " too")
                 : Optional.empty();
     }
 
-    private Optional<String> ask(RemoteObject pack) {
+    private Optional<String> queryTarget(RemoteObject pack) {
         Optional<Target> target = targets.find(pack.target()).or(() -> targets.findReadOnly(pack.target()))
-                .filter(found -> found.own(pack).isPresent() && !unreachable.contains(pack.target()));
+                .filter(found -> found.resolve(pack).isPresent() && !unreachable.contains(pack.target()));
         try {
             Optional<String> advice = target.isEmpty()
                     ? Optional.empty()

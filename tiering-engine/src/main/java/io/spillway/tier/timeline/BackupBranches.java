@@ -17,7 +17,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.tier.backup.BackupKeys;
 import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.backup.StoredBackups;
-import io.spillway.tier.target.OwnershipProof;
+import io.spillway.tier.target.OwnershipCheck;
 import io.spillway.tier.timeline.TimelineFolder.BranchEnd;
 import io.spillway.tier.timeline.TimelineFolder.Contents;
 import io.spillway.tier.timeline.TimelineFolder.Dispute;
@@ -41,7 +41,7 @@ public final class BackupBranches {
      */
     public record Branch(String name, long afterTerm, long lastTerm, Instant until, Optional<Instant> ended) {
         boolean contains(BackupName backup) {
-            return backup.term() > afterTerm && backup.term() <= lastTerm && !backup.made().isAfter(until);
+            return backup.term() > afterTerm && backup.term() <= lastTerm && !backup.createdAt().isAfter(until);
         }
 
         public boolean isCurrent() {
@@ -61,14 +61,14 @@ public final class BackupBranches {
     /** @param store the target's unwrapped store, because a {@link FencedCloudStore} shows only the current branch */
     public BackupBranches(CloudStore store, ClusterId cluster) {
         this.folder = new TimelineFolder(store, cluster);
-        this.prefix = BackupKeys.all(cluster);
+        this.prefix = BackupKeys.clusterPrefix(cluster);
     }
 
     /** Returns all branches, the current one last, without listing their backups. */
     public List<Branch> all() throws CloudException {
         Contents contents = folder.list();
         List<Branch> branches = new ArrayList<>();
-        long after = OwnershipProof.NO_TERM;
+        long after = OwnershipCheck.NO_TERM;
         for (BranchEnd end : contents.all(BranchEnd.class).sorted(Comparator.comparingLong(BranchEnd::lastTerm))
                 .toList()) {
             branches.add(new Branch("epoch-" + end.epoch(), after, end.lastTerm(), Instant.MAX,
@@ -90,7 +90,7 @@ public final class BackupBranches {
         List<Summary> summaries = new ArrayList<>();
         for (Branch branch : all()) {
             List<StoredBackups.Entry> own = backups.stream().filter(backup -> branch.contains(backup.name())).toList();
-            own.stream().map(backup -> backup.name().made()).max(Comparator.naturalOrder())
+            own.stream().map(backup -> backup.name().createdAt()).max(Comparator.naturalOrder())
                     .ifPresent(newest -> summaries.add(new Summary(branch, newest,
                             own.stream().flatMap(backup -> BackupKeys.container(backup.ref().key()).stream())
                                     .distinct().count(),
@@ -134,7 +134,7 @@ public final class BackupBranches {
      */
     public Optional<String> abandonCurrent(Owner newOwner, Instant now) throws CloudException {
         long lastTerm = backups().stream().mapToLong(backup -> backup.name().term()).max()
-                .orElse(OwnershipProof.NO_TERM);
+                .orElse(OwnershipCheck.NO_TERM);
         if (lastTerm <= folder.list().lastAbandonedTerm()) {
             return Optional.empty();
         }
@@ -151,6 +151,6 @@ public final class BackupBranches {
     }
 
     private List<StoredBackups.Entry> backups() throws CloudException {
-        return StoredBackups.in(folder.store(), prefix).all();
+        return StoredBackups.list(folder.store(), prefix).all();
     }
 }

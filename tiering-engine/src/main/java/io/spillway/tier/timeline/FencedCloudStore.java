@@ -30,7 +30,7 @@ public final class FencedCloudStore extends ForwardingCloudStore {
     public FencedCloudStore(CloudStore store, ClusterId cluster, Timeline timeline) {
         super(store);
         this.timeline = timeline;
-        this.backups = BackupKeys.all(cluster);
+        this.backups = BackupKeys.clusterPrefix(cluster);
         this.keys = cluster + "/keys/";
     }
 

@@ -48,11 +48,11 @@ public final class Timeline {
     /** An idle appliance advances this often, which outdates its snapshots. */
     public static final Duration HEARTBEAT = Duration.ofMinutes(15);
     /** Three health checks, at any of which a running original disputes the target. */
-    static final Duration PROBATION = TargetWatch.EVERY.multipliedBy(3);
+    static final Duration PROBATION = TargetWatch.CHECK_INTERVAL.multipliedBy(3);
     private static final int HEADS_PER_CLEANUP = 8;
     private static final Logger LOG = LoggerFactory.getLogger(Timeline.class);
 
-    private final Timelines all;
+    private final Timelines timelines;
     private final Timelines.Host host;
     private final String target;
     private final long epoch;
@@ -71,15 +71,15 @@ public final class Timeline {
     /** Why the last attempt to advance failed. Written under {@link #advancing}. */
     private volatile Optional<CloudException> failure = Optional.empty();
 
-    Timeline(Timelines all, Timelines.Host host, TargetRecord target, CloudStore store) {
+    Timeline(Timelines timelines, Timelines.Host host, TargetRecord target, CloudStore store) {
         this.folder = new TimelineFolder(store, host.cluster());
-        this.all = all;
+        this.timelines = timelines;
         this.host = host;
         this.target = target.name();
         this.epoch = target.ownerEpoch();
-        this.headRow = StateKind.TIMELINES.prefix() + Timelines.row(target);
-        this.divergedRow = Timelines.row(target);
-        this.divergences = Timelines.DIVERGENCES.in(host.texts());
+        this.headRow = StateKind.TIMELINES.prefix() + Timelines.stateKey(target);
+        this.divergedRow = Timelines.stateKey(target);
+        this.divergences = Timelines.DIVERGENCES.in(host.stateStore());
     }
 
     /**
@@ -89,7 +89,7 @@ public final class Timeline {
      */
     public void confirm() throws CloudException {
         checkUnlessRecent();
-        if (host.leads().getAsBoolean() && isOlder(lastAdvance, HEARTBEAT) && !advancing.isLocked()) {
+        if (host.isRootLeader().getAsBoolean() && isOlder(lastAdvance, HEARTBEAT) && !advancing.isLocked()) {
             try {
                 advance();
             } catch (CloudException e) {
@@ -100,8 +100,8 @@ public final class Timeline {
         requireUndiverged();
     }
 
-    /** Checks for a second writer at most once per interval; see {@link OwnershipProof#watchForRivals}. */
-    public void watchForRivals(Duration interval) throws CloudException {
+    /** Checks for a second writer at most once per interval; see {@link OwnershipCheck#checkForSecondWriter}. */
+    public void checkForSecondWriter(Duration interval) throws CloudException {
         // The slack keeps a round that comes a moment early from skipping its turn.
         if (host.levels().current().isAtLeast(FormatLevel.V26)
                 && isOlder(lastCheck, interval.minus(interval.dividedBy(10)))) {
@@ -113,7 +113,7 @@ public final class Timeline {
     public void noteTakeover() {
         lastAdvance = OptionalLong.empty();
         try {
-            if (divergedAt().isEmpty() && remembered().isPresent()) {
+            if (divergedAt().isEmpty() && lastOwnHead().isPresent()) {
                 divergences.put(divergedRow, host.clock().instant());
             }
         } catch (ObjectStoreException e) {
@@ -147,7 +147,7 @@ public final class Timeline {
     void advance() throws CloudException {
         long attemptsBefore = attempts.get();
         Optional<CloudException> failureBefore = failure;
-        all.checkAllIfCopied(NamespaceName.of(target));
+        timelines.checkAllIfCopied(NamespaceName.of(target));
         try {
             advancing.lockInterruptibly();
         } catch (InterruptedException e) {
@@ -176,7 +176,7 @@ public final class Timeline {
             requireUndiverged();
             // Below level 26, an earlier release may lead next, and it keeps no timeline.
             if (host.levels().current().isAtLeast(FormatLevel.V26)) {
-                if (!all.advanceAtLeader(target, epoch)) {
+                if (!timelines.advanceAtLeader(target, epoch)) {
                     appendHead();
                 }
                 lastAdvance = OptionalLong.of(begun);
@@ -197,7 +197,7 @@ public final class Timeline {
 
     private void appendHead() throws CloudException, ObjectStoreException {
         host.barrier().await();
-        Optional<Head> last = remembered();
+        Optional<Head> last = lastOwnHead();
         if (last.isPresent() && !last.equals(uncontested)) {
             // A crash may have interrupted that step. Skipping its number could overtake a rival unseen.
             var _ = publish(last.get());
@@ -207,7 +207,7 @@ public final class Timeline {
         Head next = new Head(epoch, last.map(Head::sequence).orElse(0L) + 1,
                 host.clock().instant().truncatedTo(ChronoUnit.MILLIS),
                 UUID.nameUUIDFromBytes(entropy.getBytes(StandardCharsets.UTF_8)).toString().replace("-", ""));
-        host.texts().keep(headRow, next.name());
+        host.stateStore().save(headRow, next.name());
         Contents contents = publish(next);
         if (next.sequence() % HEADS_PER_CLEANUP == 0) {
             cleanUp(contents, next);
@@ -222,7 +222,7 @@ public final class Timeline {
         Optional<Head> rival = heads(contents).filter(other -> other.sequence() == head.sequence())
                 .filter(other -> !other.equals(head)).findFirst();
         try {
-            judge(contents, rival);
+            detectDivergence(contents, rival);
         } catch (CloudException.Refused e) {
             if (uncontested.filter(before -> before.sequence() + 1 == head.sequence()).isPresent()) {
                 // After its next restart, the other copy would take this abandoned head for a rival.
@@ -260,7 +260,7 @@ public final class Timeline {
     /** Lists the timeline now, and fails if another copy is ahead. */
     void check() throws CloudException {
         try {
-            judge(observe(), Optional.empty());
+            detectDivergence(observe(), Optional.empty());
         } catch (ObjectStoreException e) {
             throw unavailable(e);
         }
@@ -272,7 +272,7 @@ public final class Timeline {
         return contents;
     }
 
-    private void judge(Contents contents, Optional<Head> rival) throws CloudException, ObjectStoreException {
+    private void detectDivergence(Contents contents, Optional<Head> rival) throws CloudException, ObjectStoreException {
         if (contents.all(Head.class).anyMatch(head -> head.epoch() > epoch)) {
             noteTakeover();
             throw new CloudException.Refused("using target " + target, "another node has taken it over; if this node"
@@ -297,7 +297,7 @@ public final class Timeline {
     }
 
     private void requireUndiverged() throws CloudException.Refused {
-        Optional<String> diverged = divergedAt().map(_ -> target).or(() -> all.outdatedIn(NamespaceName.of(target)));
+        Optional<String> diverged = divergedAt().map(_ -> target).or(() -> timelines.outdatedIn(NamespaceName.of(target)));
         if (diverged.isPresent()) {
             throw new CloudException.Refused("this appliance is fenced",
                     "another copy of it has written to target " + diverged.get()
@@ -306,7 +306,7 @@ public final class Timeline {
     }
 
     private Optional<Head> laterHead(Contents contents) {
-        long own = remembered().map(Head::sequence).orElse(0L);
+        long own = lastOwnHead().map(Head::sequence).orElse(0L);
         return heads(contents).filter(head -> head.sequence() > own).findFirst();
     }
 
@@ -315,8 +315,8 @@ public final class Timeline {
     }
 
     /** Returns the last head that this appliance wrote there, also under another name or address of the target. */
-    Optional<Head> remembered() {
-        return host.texts().all(StateKind.TIMELINES.prefix()).entrySet().stream()
+    Optional<Head> lastOwnHead() {
+        return host.stateStore().list(StateKind.TIMELINES.prefix()).entrySet().stream()
                 .flatMap(row -> Entry.parse(row.getValue()).filter(head -> row.getKey().equals(headRow)
                         || observed.filter(seen -> seen.entries().containsValue(head)).isPresent()).stream())
                 .map(Head.class::cast).filter(head -> head.epoch() == epoch)
@@ -324,7 +324,7 @@ public final class Timeline {
     }
 
     private Optional<Dispute> ownDispute() {
-        return uncontested.or(this::remembered).map(head -> new Dispute(epoch, head.sequence(), head.time()));
+        return uncontested.or(this::lastOwnHead).map(head -> new Dispute(epoch, head.sequence(), head.time()));
     }
 
     /** Returns a time by which another copy had written to the target or taken it over. */
@@ -342,7 +342,7 @@ public final class Timeline {
     /** Returns whether another copy has written in this epoch or a later one. */
     public boolean hasForeignHeads() throws CloudException {
         Contents contents = observe();
-        Optional<Head> own = remembered();
+        Optional<Head> own = lastOwnHead();
         return heads(contents).anyMatch(head -> head.sequence() >= own.map(Head::sequence).orElse(0L)
                 && !own.equals(Optional.of(head)))
                 || contents.all(Head.class).anyMatch(head -> head.epoch() > epoch);
@@ -350,7 +350,7 @@ public final class Timeline {
 
     /** Lets the other copy delete again. */
     public void withdrawDispute() throws CloudException {
-        long own = remembered().map(Head::sequence).orElse(0L);
+        long own = lastOwnHead().map(Head::sequence).orElse(0L);
         if (divergedAt().isPresent()) {
             // The dispute names the head before the remembered one if that one lost.
             folder.delete(observe().refs(entry -> entry instanceof Dispute dispute && dispute.epoch() == epoch
@@ -389,7 +389,7 @@ public final class Timeline {
     }
 
     /** Uses the store that was opened last, which has the current credentials. */
-    void use(CloudStore store) {
+    void useStore(CloudStore store) {
         folder = new TimelineFolder(store, host.cluster());
     }
 

@@ -22,13 +22,13 @@ import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cluster.api.name.ClusterId;
-import io.spillway.tier.target.OwnershipProof;
+import io.spillway.tier.target.OwnershipCheck;
 
 /** The empty objects whose names record a cluster's timeline in a target (docs/internals/formats/target-owner.md). */
 record TimelineFolder(CloudStore store, ClusterId cluster) {
     /** Heads are named by the complement of their numbers, so that a listing begins with the newest. */
     private static final long COMPLEMENT = 999_999_999_999L;
-    private static final int PAGE = 100;
+    private static final int PAGE_SIZE = 100;
     private static final Pattern NAME = Pattern
             .compile("(branch|dispute|head)-(\\d{1,12})-(\\d{1,18})-(\\d{1,15})(?:-([0-9a-f]{32}))?");
 
@@ -89,7 +89,7 @@ record TimelineFolder(CloudStore store, ClusterId cluster) {
         }
 
         long lastAbandonedTerm() {
-            return all(BranchEnd.class).mapToLong(BranchEnd::lastTerm).max().orElse(OwnershipProof.NO_TERM);
+            return all(BranchEnd.class).mapToLong(BranchEnd::lastTerm).max().orElse(OwnershipCheck.NO_TERM);
         }
     }
 
@@ -99,7 +99,7 @@ record TimelineFolder(CloudStore store, ClusterId cluster) {
         Optional<Listing.ListCursor> next = Optional.of(Listing.ListCursor.START);
         // The second head shows whether the newest has a rival of the same number.
         while (next.isPresent() && contents.all(Head.class).count() < 2) {
-            Listing page = store.list(prefix(), next.get(), PAGE);
+            Listing page = store.list(prefix(), next.get(), PAGE_SIZE);
             for (Listing.Item item : page.items()) {
                 if (item instanceof Listing.Stored stored) {
                     Entry.parse(stored.key().value().substring(prefix().length()))

@@ -20,7 +20,7 @@ import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.schedule.Peers;
@@ -51,8 +51,8 @@ public final class Timelines {
 
     private record Key(String target, String fingerprint, long epoch) {}
 
-    /** @param leads whether this node leads the root group */
-    public record Host(ClusterId cluster, KeptTexts texts, ReadBarrier barrier, BooleanSupplier leads, Peers peers,
+    /** @param isRootLeader whether this node leads the root group */
+    public record Host(ClusterId cluster, StateStore stateStore, ReadBarrier barrier, BooleanSupplier isRootLeader, Peers peers,
             FormatLevels levels, Machine machine, InstantSource clock, Ticker ticker) {}
 
     public interface ReadBarrier {
@@ -81,7 +81,7 @@ public final class Timelines {
         this.host = host;
         this.writable = writable;
         this.opener = opener;
-        this.leader = host.peers().register(TimelineCalls.class, (target, epoch) -> host.peers().work(() -> {
+        this.leader = host.peers().register(TimelineCalls.class, (target, epoch) -> host.peers().runForPeer(() -> {
             writable.get().stream().filter(record -> record.name().equals(target) && record.ownerEpoch() == epoch)
                     .findFirst().flatMap(_ -> opener.apply(target))
                     .orElseThrow(() -> new IOException("the target was removed or taken over meanwhile")).advance();
@@ -93,7 +93,7 @@ public final class Timelines {
     public Timeline open(TargetRecord target, CloudStore store) {
         Timeline timeline = timelines.computeIfAbsent(new Key(target.name(), target.fingerprint(), target.ownerEpoch()),
                 _ -> new Timeline(this, host, target, store));
-        timeline.use(store);
+        timeline.useStore(store);
         return timeline;
     }
 
@@ -124,15 +124,15 @@ public final class Timelines {
 
     /** Returns the targets in which this appliance has found another copy's writes. Makes no request. */
     public List<String> diverged() {
-        List<String> rows = DIVERGENCES.in(host.texts()).ids();
-        return writable.get().stream().filter(target -> rows.contains(row(target)))
+        List<String> rows = DIVERGENCES.in(host.stateStore()).ids();
+        return writable.get().stream().filter(target -> rows.contains(stateKey(target)))
                 .map(TargetRecord::name).toList();
     }
 
     /** Finds a diverged target that this appliance has used before. One that it has just added fences no other. */
     Optional<String> outdatedIn(NamespaceName namespace) {
         return diverged().stream().filter(namespace::contains)
-                .filter(name -> opener.apply(name).flatMap(Timeline::remembered).isPresent()).findFirst();
+                .filter(name -> opener.apply(name).flatMap(Timeline::lastOwnHead).isPresent()).findFirst();
     }
 
     /** Returns whether a divergence keeps this appliance from writing to the target. */
@@ -152,7 +152,7 @@ public final class Timelines {
         host.machine().accept();
     }
 
-    static String row(TargetRecord target) {
+    static String stateKey(TargetRecord target) {
         return target.fingerprint() + "/" + target.ownerEpoch();
     }
 
@@ -161,7 +161,7 @@ public final class Timelines {
         List<Alarm> alarms = new ArrayList<>();
         for (TargetRecord target : writable.get()) {
             String name = NamespaceName.local(target.name());
-            Optional<Instant> diverged = DIVERGENCES.in(host.texts()).find(row(target));
+            Optional<Instant> diverged = DIVERGENCES.in(host.stateStore()).find(stateKey(target));
             Timeline timeline = timelines.get(new Key(target.name(), target.fingerprint(), target.ownerEpoch()));
             if (diverged.isPresent()) {
                 alarms.add(new Alarm("timeline of target " + target.name(), """

@@ -29,13 +29,13 @@ class AlarmBookTest {
         alarms.raise(version(9), "its volume is lost");
         alarms.raise("target warm", "is away");
 
-        assertThat(alarms.standing()).extracting(Alarm::subject).containsExactly("target cold",
+        assertThat(alarms.activeAlarms()).extracting(Alarm::subject).containsExactly("target cold",
                 "object k1 version " + "%032x".formatted(1) + " and 4 more",
                 "object k9 version " + "%032x".formatted(9),
                 "target warm");
 
         alarms.clear(version(1));
-        assertThat(alarms.standing()).extracting(Alarm::subject)
+        assertThat(alarms.activeAlarms()).extracting(Alarm::subject)
                 .contains("object k2 version " + "%032x".formatted(2) + " and 3 more");
     }
 
@@ -43,10 +43,10 @@ class AlarmBookTest {
     void manyObjectsWithOneTroubleHideNoOther() {
         alarms.raise("target cold", "is away");
         alarms.raise(version(0), "its bytes are damaged, and there are no others");
-        for (int i = 1; i < 2 * AlarmBook.LIMIT; i++) {
+        for (int i = 1; i < 2 * AlarmBook.MAX_ALARMS; i++) {
             alarms.raise(version(i), "its pack is missing");
         }
-        assertThat(alarms.standing()).extracting(Alarm::subject)
+        assertThat(alarms.activeAlarms()).extracting(Alarm::subject)
                 .contains("target cold", "object k0 version null").hasSize(3);
     }
 

@@ -17,15 +17,15 @@ class BudgetTest {
         long packs = 25_000_000;
         AuditState state = new AuditState("cold", "fingerprint", List.of());
         state.begin(Instant.EPOCH);
-        Budget budget = new Budget(AuditSettings.DEFAULT, state);
+        AuditBudget budget = new AuditBudget(AuditSettings.DEFAULT, state);
 
-        Budget.Aim aim = budget.aim(new TreeMap<>(Map.of(1L, new Budget.SameDay(packs, packs << 24))),
-                Budget.listing(packs), Prover.REQUESTS, false);
+        AuditBudget.VerificationPlan aim = budget.planVerification(new TreeMap<>(Map.of(1L, new AuditBudget.DayTotals(packs, packs << 24))),
+                AuditBudget.requestsToList(packs), AuditVerifier.MAX_REQUESTS_PER_OBJECT, false);
         state.add(Figure.OBJECTS, packs);
-        state.add(Figure.REQUESTS, Budget.listing(packs) + aim.ofLastDay() * Prover.REQUESTS);
+        state.add(Figure.REQUESTS, AuditBudget.requestsToList(packs) + aim.lastDayLimit() * AuditVerifier.MAX_REQUESTS_PER_OBJECT);
         state.end(Instant.EPOCH);
 
-        assertThat(aim.ofLastDay()).isEqualTo(16_663);
+        assertThat(aim.lastDayLimit()).isEqualTo(16_663);
         assertThat(budget.affordablePause(Instant.EPOCH)).isEqualTo(Duration.ofDays(15));
         assertThat(budget.shortfall()).contains(200_040L);
     }

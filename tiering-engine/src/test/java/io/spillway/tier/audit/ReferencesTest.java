@@ -10,7 +10,7 @@ import java.util.Random;
 
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.tier.audit.References.Reference;
+import io.spillway.tier.audit.ReferenceSorter.Reference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,13 +31,13 @@ class ReferencesTest {
         Random random = new Random(5);
         List<Reference> added = new ArrayList<>();
         Path files = folder.resolve("files");
-        try (References references = new References(files, 50)) {
+        try (ReferenceSorter references = new ReferenceSorter(files, 50)) {
             for (int i = 0; i < 1_234; i++) {
                 String key = "c/%s/%02d/%x-1.pack".formatted(NAMES.get(random.nextInt(NAMES.size())),
                         1 + random.nextInt(9), random.nextInt(100));
                 Reference reference = new Reference(key, "Version[id=a b]", random.nextInt(4) == 0
                         ? Optional.empty()
-                        : Optional.of(new Reference.Held(CONTAINER, i, 5, 7, i % 2 == 0)));
+                        : Optional.of(new Reference.Required(CONTAINER, i, 5, 7, i % 2 == 0)));
                 added.add(reference);
                 references.add(reference);
             }

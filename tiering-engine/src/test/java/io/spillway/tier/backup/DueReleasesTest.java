@@ -16,17 +16,17 @@ class DueReleasesTest {
 
     @Test
     void aBackupWaitsForPacksOnceInEachRun() {
-        assertThat(due.awaitPacks(BUCKET, MANY, NOW)).isTrue();
-        assertThat(due.awaitPacks(BUCKET, MANY, NOW.plusSeconds(120))).isFalse();
-        assertThat(due.awaitPacks(BUCKET, MANY, NOW.plusSeconds(121))).isFalse();
-        assertThat(due.awaitPacks(BUCKET, 0, NOW.plusSeconds(122))).isFalse();
-        assertThat(due.awaitPacks(BUCKET, MANY, NOW.plusSeconds(123))).isTrue();
+        assertThat(due.shouldWaitForPacks(BUCKET, MANY, NOW)).isTrue();
+        assertThat(due.shouldWaitForPacks(BUCKET, MANY, NOW.plusSeconds(120))).isFalse();
+        assertThat(due.shouldWaitForPacks(BUCKET, MANY, NOW.plusSeconds(121))).isFalse();
+        assertThat(due.shouldWaitForPacks(BUCKET, 0, NOW.plusSeconds(122))).isFalse();
+        assertThat(due.shouldWaitForPacks(BUCKET, MANY, NOW.plusSeconds(123))).isTrue();
     }
 
     @Test
     void aWaitingOperatorEndsTheWait() {
-        assertThat(due.awaitPacks(BUCKET, MANY, NOW)).isTrue();
+        assertThat(due.shouldWaitForPacks(BUCKET, MANY, NOW)).isTrue();
         due.expedite();
-        assertThat(due.awaitPacks(BUCKET, MANY, NOW)).isFalse();
+        assertThat(due.shouldWaitForPacks(BUCKET, MANY, NOW)).isFalse();
     }
 }

@@ -26,9 +26,9 @@ class StoredBackupsTest {
     private void backUp(Instant now, boolean incremental) {
         var before = new StoredBackups(stored);
         List<StoredBackups.Entry> parents = before.newest().filter(_ -> incremental)
-                .map(last -> before.continued(last.name(), now)).orElse(List.of());
+                .map(last -> before.baseChainForNext(last.name(), now)).orElse(List.of());
         var full = new BackupName(now.getEpochSecond(), 1, now.toEpochMilli());
-        BackupName name = parents.isEmpty() ? full : full.after(parents.getLast().name());
+        BackupName name = parents.isEmpty() ? full : full.withParent(parents.getLast().name());
         Set<ExactRef> replaced = Set.copyOf(before.replacedBy(name, now.minus(Duration.ofDays(30))));
         stored.removeIf(entry -> replaced.contains(entry.ref()));
         stored.add(
@@ -43,7 +43,7 @@ class StoredBackupsTest {
         for (int minute = 0; minute < 2 * 24 * 60 + 5; minute++) {
             now = START.plusSeconds(60L * minute);
             backUp(now, incremental);
-            assertThat(stored.size()).isLessThanOrEqualTo(incremental ? 40 * StoredBackups.LONGEST_CHAIN : 34);
+            assertThat(stored.size()).isLessThanOrEqualTo(incremental ? 40 * StoredBackups.MAX_CHAIN_LENGTH : 34);
         }
 
         var kept = new StoredBackups(stored);
@@ -53,7 +53,7 @@ class StoredBackupsTest {
         IntStream.range(0, 6).forEach(i -> wanted.add(lastOfYesterday.minus(Duration.ofMinutes(10L * i))));
         IntStream.range(1, 24).forEach(i -> wanted.add(lastOfYesterday.minus(Duration.ofHours(i))));
         wanted.add(lastOfYesterday.minus(Duration.ofDays(1)));
-        assertThat(stored.stream().map(entry -> entry.name().made())).containsAll(wanted);
+        assertThat(stored.stream().map(entry -> entry.name().createdAt())).containsAll(wanted);
         assertThat(kept.replacedBy(kept.all().getFirst().name(), START)).as("pruning again").isEmpty();
     }
 }

@@ -72,7 +72,7 @@ final class Audit {
         BinaryOperator<List<Long>> sum = (a, b) -> List.of(a.get(0) + b.get(0), a.get(1) + b.get(1));
         transitions.cohorts(node.bucket().ref(), 0, 1000)
                 .forEach(cohort -> counted.merge(cohort.course(), List.of(cohort.intents(), cohort.bytes()), sum));
-        transitions.all(node.bucket().ref(), Optional.empty(), 1000)
+        transitions.listIntents(node.bucket().ref(), Optional.empty(), 1000)
                 .forEach(intent -> found.merge(Course.of(intent), List.of(1L, intent.generation().length()), sum));
         assertThat(counted).isEqualTo(found);
     }
@@ -119,7 +119,7 @@ final class Audit {
 
     /** After all garbage was collected, and a backup: only what pointers name, one copy of each, nothing half sent. */
     void nothingButWhatIsNeededIsLeft() throws Exception {
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         assertThat(standing()).containsExactlyInAnyOrderElementsOf(pointedTo());
         onlyDailyBackupsAreLeft();
         assertThat(uploadKeys()).isEmpty();
@@ -167,7 +167,7 @@ final class Audit {
     /** What is current, and former versions. */
     private List<Candidate> candidates() throws Exception {
         return Stream.concat(current().stream(),
-                node.directory().candidates().former(node.bucket().ref(), Optional.empty(), 100).stream()).toList();
+                node.directory().candidates().noncurrentVersions(node.bucket().ref(), Optional.empty(), 100).stream()).toList();
     }
 
     private List<Candidate> current() throws Exception {
@@ -210,7 +210,7 @@ final class Audit {
                 keys.add(attempt.remoteKey());
             }
         }
-        for (Intent intent : node.directory().transitions().open(node.bucket().ref(), Optional.empty(), 100)) {
+        for (Intent intent : node.directory().transitions().openIntents(node.bucket().ref(), Optional.empty(), 100)) {
             if (intent.state() instanceof TransitionState.Attempted attempted) {
                 keys.add(attempted.attempt().remoteKey());
             }
@@ -220,7 +220,7 @@ final class Audit {
 
     private List<GarbageNote> notes() throws Exception {
         return node.directory().garbage()
-                .due(node.bucket().ref(), node.clock().instant().plus(CENTURY), Optional.empty(), 1000).stream()
+                .dueNotes(node.bucket().ref(), node.clock().instant().plus(CENTURY), Optional.empty(), 1000).stream()
                 .filter(note -> !(note instanceof GarbageNote.LocalChunks)).toList();
     }
 

@@ -35,7 +35,7 @@ final class Ledger {
         int at = name.indexOf('@');
         return at < 0
                 ? TestNode.ref(name)
-                : TestNode.ref(name.substring(0, at)).at(VersionId.parse(name.substring(at + 1)));
+                : TestNode.ref(name.substring(0, at)).atVersion(VersionId.parse(name.substring(at + 1)));
     }
 
     void put(String name, long seed, int length) throws IOException {

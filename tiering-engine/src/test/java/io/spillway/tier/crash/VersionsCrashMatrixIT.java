@@ -148,7 +148,7 @@ final class VersionsCrashMatrixIT {
             }
 
             private void remove(String name, VersionId exact) throws Exception {
-                node.cluster().store().delete(node.context(), TestNode.ref(stage + "/" + name).at(exact),
+                node.cluster().store().delete(node.context(), TestNode.ref(stage + "/" + name).atVersion(exact),
                         WriteCondition.ALWAYS);
             }
         }

@@ -56,7 +56,7 @@ class EncryptedObjectTest {
     private static final String WRAPPED = "CwiIqL0vHpjrXjnPcLFr0sG9Q_2e3ncZ7yvNoUseTcZSFXpVvyGwiA";
     private static final CloudKey NAME = new CloudKey(
             "6f1c2d3e-4a5b-4c6d-8e9f-0a1b2c3d4e5f/" + KEY.id() + "/2026/12/21/i." + WRAPPED + "-1.pack");
-    private static final int STORED = Sections.BLOCK + Sections.TAG;
+    private static final int STORED = Sections.BLOCK_BYTES + Sections.TAG_BYTES;
     private static final CloudRef REF = CloudRef.newest(NAME);
 
     @TempDir
@@ -67,18 +67,18 @@ class EncryptedObjectTest {
     @BeforeEach
     void open() throws Exception {
         Path root = Files.createDirectory(folder.resolve("target"));
-        store = new DirectoryCloudStore(new DirectoryTarget(root, DirectoryCloudStore.mark(root), ""));
+        store = new DirectoryCloudStore(new DirectoryTarget(root, DirectoryCloudStore.initializeTarget(root), ""));
         reader = new DecryptingReader(store, new OneKey(Optional.of(KEY)));
     }
 
     private record OneKey(Optional<EncryptionKey> key) implements EncryptionKeys {
         @Override
-        public Optional<EncryptionKey> of(AccountName account) {
+        public Optional<EncryptionKey> keyForAccount(AccountName account) {
             return key;
         }
 
         @Override
-        public Optional<EncryptionKey> ofNamespace() {
+        public Optional<EncryptionKey> keyForNamespace() {
             return key;
         }
 
@@ -106,7 +106,7 @@ class EncryptedObjectTest {
     }
 
     private static CloudSource encrypted(CloudKey name, Pack pack) throws CloudException {
-        return EncryptedSource.under(name, pack, pack.layout(), KEY);
+        return EncryptedSource.forPack(name, pack, pack.layout(), KEY);
     }
 
     private byte[] stored() throws Exception {
@@ -133,7 +133,7 @@ class EncryptedObjectTest {
     void whatIsSentInPartsIsEncryptedOnce() throws Exception {
         byte[] clear = bytes(9 << 20);
         AtomicLong read = new AtomicLong();
-        CloudSource source = EncryptedSource.whole(NAME, new CloudSource() {
+        CloudSource source = EncryptedSource.forWholeObject(NAME, new CloudSource() {
             @Override
             public long length() {
                 return clear.length;
@@ -192,7 +192,7 @@ class EncryptedObjectTest {
         put(source);
         List<ReadRange> asked = count();
 
-        ClearPack clear = reader.pack(REF, source.length());
+        ClearPack clear = reader.openPack(REF, source.length());
 
         assertThat(asked).hasSize(entries > 4096 ? 2 : 1);
         assertThat(all(clear.ranges().open(new ReadRange.Part(0, clear.length()))))
@@ -205,7 +205,7 @@ class EncryptedObjectTest {
         put(1, 16_384, 20_000);
         byte[] stored = stored();
         for (int offset = 0; offset <= stored.length; offset += offset < 130 ? 1 : 997) {
-            assertThat(reader.stored(REF, stored.length, "").open(offset).readAllBytes()).as("from " + offset)
+            assertThat(reader.storedSource(REF, stored.length, "").open(offset).readAllBytes()).as("from " + offset)
                     .isEqualTo(Arrays.copyOfRange(stored, offset, stored.length));
         }
         for (int at : new int[]{0, 15, 30, 71, 75, 76, 100, 130, stored.length / 2, stored.length - 1}) {
@@ -213,7 +213,7 @@ class EncryptedObjectTest {
             forged[at] ^= 1;
             put(new BytesSource(forged));
             assertThatExceptionOfType(IOException.class).as("byte " + at)
-                    .isThrownBy(() -> reader.stored(REF, stored.length, "").open(0).readAllBytes())
+                    .isThrownBy(() -> reader.storedSource(REF, stored.length, "").open(0).readAllBytes())
                     .withMessageContaining("is damaged");
         }
     }
@@ -221,7 +221,7 @@ class EncryptedObjectTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 16_384, 16_385, 50_000})
     void anUploadCanGoOnAnywhere(int length) throws Exception {
-        CloudSource source = EncryptedSource.whole(NAME, new BytesSource(bytes(length)), KEY);
+        CloudSource source = EncryptedSource.forWholeObject(NAME, new BytesSource(bytes(length)), KEY);
         byte[] all;
         try (InputStream in = source.open(0)) {
             all = in.readAllBytes();
@@ -256,7 +256,7 @@ class EncryptedObjectTest {
                     .isEqualTo(Arrays.copyOf(bytes(100_000), 10));
         }
         put(new BytesSource(Arrays.copyOf(all, all.length - STORED)));
-        assertThatExceptionOfType(CloudException.Corrupt.class).isThrownBy(() -> reader.pack(REF, all.length - STORED));
+        assertThatExceptionOfType(CloudException.Corrupt.class).isThrownBy(() -> reader.openPack(REF, all.length - STORED));
     }
 
     /** Key and nonce are right in both cases, so only the associated data can tell. */
@@ -314,7 +314,7 @@ class EncryptedObjectTest {
     void aFileIsDecryptedInItsPlaceAndAPlainOneStays() throws Exception {
         byte[] bytes = bytes(40_000);
         Path file = folder.resolve("copy");
-        try (InputStream in = EncryptedSource.whole(NAME, new BytesSource(bytes), KEY).open(0)) {
+        try (InputStream in = EncryptedSource.forWholeObject(NAME, new BytesSource(bytes), KEY).open(0)) {
             Files.copy(in, file);
         }
         Path copy = Files.copy(file, folder.resolve("another"));

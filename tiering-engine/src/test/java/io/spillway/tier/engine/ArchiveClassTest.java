@@ -18,7 +18,7 @@ import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.store.ClusterObjectStore;
 import io.spillway.cluster.store.LocalNode;
@@ -80,7 +80,7 @@ class ArchiveClassTest extends EngineScenario {
 
     private void pass(Duration time) {
         node.clock().advance(time);
-        node.engine().restores().look();
+        node.engine().restores().pollRestores();
     }
 
     @Test
@@ -132,12 +132,12 @@ class ArchiveClassTest extends EngineScenario {
                         "", ""))))
                 .applied();
         // So many rows would take minutes to pass the log.
-        var rows = new KeptTexts.InMemoryTexts();
-        IntStream.range(2, 50_000).forEach(i -> rows.keep("restore-event/" + i, ""));
+        var rows = new StateStore.InMemoryStateStore();
+        IntStream.range(2, 50_000).forEach(i -> rows.save("restore-event/" + i, ""));
         var events = new RestoreEvents(
                 new LocalNode(null, cluster.directory(), null, null, null, null, null, node.clock(), null), rows);
-        events.count();
-        ((ClusterObjectStore) cluster.store()).announceBy(events);
+        events.refreshPendingCount();
+        ((ClusterObjectStore) cluster.store()).setRestoreEvents(events);
 
         for (String key : List.of("small-1", "small-1", "small-2", "small-1")) {
             restore(key, 1);
@@ -148,11 +148,11 @@ class ArchiveClassTest extends EngineScenario {
     }
 
     private List<String> events() throws Exception {
-        node.cluster().restoreEvents().announce();
+        node.cluster().restoreEvents().announceCompleted();
         var feed = (ChangeLog.Feed.Changes<ChangeLog.Change>) node.cluster().directory().changeLog().read("test",
                 node.bucket().ref(), 10);
         return feed.changes().stream().flatMap(change -> change.event().stream()
-                .map(event -> event.title() + " " + change.slot().orElseThrow().key())).toList();
+                .map(event -> event.eventName() + " " + change.slot().orElseThrow().key())).toList();
     }
 
     @Test
@@ -171,8 +171,8 @@ class ArchiveClassTest extends EngineScenario {
         archived();
         node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
 
-        node.engine().auditor().ask("cold").orElseThrow();
-        node.engine().auditor().look();
+        node.engine().auditor().requestAudit("cold").orElseThrow();
+        node.engine().auditor().runDueAudits();
 
         assertThat(node.engine().auditor().reports().getFirst()).satisfies(report -> {
             assertThat(report.ended()).isPresent();
@@ -191,10 +191,10 @@ class ArchiveClassTest extends EngineScenario {
         }
 
         assertThat(cloud.requests()).hasSize(1);
-        assertThat(restoration("small-3")).contains(new Restoration.UnderWay());
+        assertThat(restoration("small-3")).contains(new Restoration.InProgress());
         assertThat(restoration("k")).isEmpty();
         pass(TAKES.minusMinutes(1));
-        assertThat(restoration("small-3")).contains(new Restoration.UnderWay());
+        assertThat(restoration("small-3")).contains(new Restoration.InProgress());
         pass(Duration.ofMinutes(31));
         assertThat(restoration("small-3")).hasValueSatisfying(
                 done -> assertThat(done).isInstanceOf(Restoration.Done.class));
@@ -251,13 +251,13 @@ class ArchiveClassTest extends EngineScenario {
         var target = new Target("cold", "GLACIER", cloud.apply(TestNode.cloud(folder)), () -> {}, EncryptionKeys.NONE,
                 Compression.off());
         var asked = new ArchiveRestores(_ -> Optional.of(target), new AlarmBook(node.clock()), node.clock(),
-                node.directory().texts());
+                node.directory().stateStore());
         RemoteCopy copy = ((Location.Remote) location("small-0")).copy();
 
-        assertThat(asked.ask(copy, 2, Speed.STANDARD)).isEmpty();
+        assertThat(asked.requestRestore(copy, 2, Speed.STANDARD)).isEmpty();
 
-        assertThat(restoration("small-1")).contains(new Restoration.UnderWay());
-        assertThat(restore("small-1", 2)).contains(new Restoration.UnderWay());
+        assertThat(restoration("small-1")).contains(new Restoration.InProgress());
+        assertThat(restore("small-1", 2)).contains(new Restoration.InProgress());
         pass(TAKES.plusMinutes(1));
         assertThat(asked.find(copy)).hasValueSatisfying(
                 restoration -> assertThat(restoration).isInstanceOf(Restoration.Done.class));
@@ -272,7 +272,7 @@ class ArchiveClassTest extends EngineScenario {
         node.close();
         node = TestNode.open(folder, setup());
 
-        assertThat(restoration("small-1")).contains(new Restoration.UnderWay());
+        assertThat(restoration("small-1")).contains(new Restoration.InProgress());
         restore("small-1", 2);
         pass(TAKES.plusMinutes(1));
 
@@ -336,7 +336,7 @@ class ArchiveClassTest extends EngineScenario {
         node.empty(false);
         assertThat(node.engine().evacuate()).isTrue();
         assertThat(cloud.requests()).as("one for each pack").hasSize(2);
-        assertThat(node.engine().restores().underWay("cold")).isEqualTo(2);
+        assertThat(node.engine().restores().runningCount("cold")).isEqualTo(2);
         node.close();
         node = TestNode.open(folder, setup());
         assertThat(node.settle(now())).as("it takes hours, for which nobody waits").isTrue();

@@ -22,7 +22,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.RuleCount;
 import io.spillway.cluster.api.transition.GarbageNote;
-import io.spillway.cluster.api.transition.RemoteObjects.Amount;
+import io.spillway.cluster.api.transition.RemoteObjects.RemoteUsage;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.fault.Failpoints.Side;
@@ -126,7 +126,7 @@ class BetweenTargetsTest extends EngineScenario {
         collectPastTheGrace();
         assertThat(packs(node.cloud())).isEmpty();
         assertThat(notes()).isEmpty();
-        assertThat(node.directory().objects().byTarget(node.bucket().ref())).containsOnlyKeys("deep");
+        assertThat(node.directory().objects().usageByTarget(node.bucket().ref())).containsOnlyKeys("deep");
         Set<String> pointedTo = put.keySet().stream().map(key -> {
             try {
                 return ((Location.Remote) location(key)).copy().key().substring(TestNode.PREFIX.length());
@@ -180,8 +180,8 @@ class BetweenTargetsTest extends EngineScenario {
         evacuate();
         node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
 
-        node.engine().auditor().ask("cold").orElseThrow();
-        node.engine().auditor().look();
+        node.engine().auditor().requestAudit("cold").orElseThrow();
+        node.engine().auditor().runDueAudits();
 
         assertThat(node.engine().auditor().reports().getFirst())
                 .satisfies(report -> assertThat(report.ended()).isPresent())
@@ -458,7 +458,7 @@ class BetweenTargetsTest extends EngineScenario {
         assertThat(report.rules()).extracting(RuleCount::planned).containsExactlyInAnyOrder(0L, SMALL + 2L);
         assertThat(node.settle(monthAhead())).isTrue();
         assertThat(targets()).containsExactly("deep");
-        assertThat(node.directory().objects().byTarget(node.bucket().ref()).get("deep")).extracting(Amount::objects)
+        assertThat(node.directory().objects().usageByTarget(node.bucket().ref()).get("deep")).extracting(RemoteUsage::objects)
                 .isEqualTo(SMALL + 2L);
         coldIsEmptyInTheEnd();
     }

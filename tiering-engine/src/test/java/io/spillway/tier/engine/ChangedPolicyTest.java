@@ -90,7 +90,7 @@ class ChangedPolicyTest extends EngineScenario {
             """;
 
     private void tag(String key, Map<String, String> tags) throws Exception {
-        node.cluster().store().tag(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey(key)),
+        node.cluster().store().setTags(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey(key)),
                 new Tags(tags));
     }
 

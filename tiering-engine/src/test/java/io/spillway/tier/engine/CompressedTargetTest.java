@@ -143,10 +143,10 @@ class CompressedTargetTest extends EngineScenario {
         putAll("");
         release();
 
-        assertThat(compression.sent().before()).isEqualTo(bytes());
-        assertThat(compression.sent().after()).isLessThan(bytes() * 2 / 3);
-        assertThat(stored()).as("with what packs say of themselves").isBetween(compression.sent().after(),
-                compression.sent().after() + 200_000);
+        assertThat(compression.totals().before()).isEqualTo(bytes());
+        assertThat(compression.totals().after()).isLessThan(bytes() * 2 / 3);
+        assertThat(stored()).as("with what packs say of themselves").isBetween(compression.totals().after(),
+                compression.totals().after() + 200_000);
         everythingReads();
         byte[] large = put.get("large");
         for (int from : new int[]{0, 5, 262_143, 262_144, METACHUNK - 1, METACHUNK, 2 * METACHUNK + 262_144,
@@ -188,7 +188,7 @@ class CompressedTargetTest extends EngineScenario {
     void objectsGoToAnotherTargetAndBack() throws Exception {
         putAll("");
         release();
-        long compressed = compression.sent().after();
+        long compressed = compression.totals().after();
         AtomicInteger reads = new AtomicInteger();
         faults.onOpen((store, ref, range) -> {
             reads.incrementAndGet();
@@ -200,7 +200,7 @@ class CompressedTargetTest extends EngineScenario {
         everythingReads();
         follow("cold");
         assertThat(targets()).containsExactly("cold");
-        assertThat(compression.sent().after()).isEqualTo(2 * compressed);
+        assertThat(compression.totals().after()).isEqualTo(2 * compressed);
         everythingReads();
     }
 

@@ -59,12 +59,12 @@ class DuringMoveTest extends EngineScenario {
         }
         var store = node.cluster().store();
         store.setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
-        store.setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.PLAIN);
+        store.setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.NO_DEFAULT_RETENTION);
         var retention = Optional.of(new Retention(Mode.COMPLIANCE,
                 now().plus(Duration.ofDays(365)).truncatedTo(ChronoUnit.MILLIS)));
         duringUpload(() -> {
-            store.lock(node.context(), TestNode.ref(key), new Change.Retain(retention), Bypass.NONE);
-            store.lock(node.context(), TestNode.ref(key), new Change.Hold(LegalHold.ON), Bypass.NONE);
+            store.changeLock(node.context(), TestNode.ref(key), new Change.Retain(retention), Bypass.NONE);
+            store.changeLock(node.context(), TestNode.ref(key), new Change.Hold(LegalHold.ON), Bypass.NONE);
         });
 
         tier();

@@ -317,12 +317,12 @@ class EngineFaultsTest extends EngineScenario {
             }
         }
         tier();
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
         assertThat(node.engine().alarms()).singleElement()
                 .satisfies(alarm -> assertThat(alarm.message()).contains("cannot be moved"));
         node.delete("k");
         node.cluster().store().deleteContainer(node.context(), TestNode.BUCKET);
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
         assertThat(node.engine().alarms()).isEmpty();
     }
 

@@ -93,7 +93,7 @@ abstract class EngineScenario {
 
     List<GarbageNote> notes() throws ObjectStoreException {
         return node.directory().garbage()
-                .due(node.bucket().ref(), now().plus(Duration.ofDays(36_500)), Optional.empty(), 100).stream()
+                .dueNotes(node.bucket().ref(), now().plus(Duration.ofDays(36_500)), Optional.empty(), 100).stream()
                 .filter(note -> !(note instanceof GarbageNote.LocalChunks)).toList();
     }
 

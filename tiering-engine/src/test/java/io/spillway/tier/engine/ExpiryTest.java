@@ -62,11 +62,11 @@ class ExpiryTest extends EngineScenario {
     }
 
     private List<Expired> expired() throws Exception {
-        return expiry().expired(node.bucket().ref(), "", Optional.empty(), 100);
+        return expiry().listExpired(node.bucket().ref(), "", Optional.empty(), 100);
     }
 
     private List<VersionId> bringBack() throws Exception {
-        return expiry().bringBack(node.bucket().ref(), expired().stream().map(Expired::version).toList(),
+        return expiry().undelete(node.bucket().ref(), expired().stream().map(Expired::version).toList(),
                 now().plus(MONTH));
     }
 
@@ -82,7 +82,7 @@ class ExpiryTest extends EngineScenario {
     private byte[] read(Generation version) throws Exception {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ObjectContent content = node.cluster().store().get(node.context(), ObjectRef.current(TestNode.BUCKET,
-                version.key()).at(version.version()))) {
+                version.key()).atVersion(version.version()))) {
             ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
             while (content.read(buffer.clear()) >= 0) {
                 bytes.write(buffer.array(), 0, buffer.position());
@@ -109,13 +109,13 @@ class ExpiryTest extends EngineScenario {
             assertThat(gone.key()).isEqualTo(new ObjectKey("k"));
             assertThat(gone.bytes()).isEqualTo(BYTES.length);
             assertThat(gone.rule()).isEqualTo("old");
-            assertThat(gone.until()).isEqualTo(gone.at().plus(Expiry.KEPT));
+            assertThat(gone.until()).isEqualTo(gone.at().plus(Expiry.UNDELETE_PERIOD));
         });
         assertThat(bringBack()).hasSize(1);
         assertThat(node.stat("k")).isEqualTo(before);
         assertThat(node.read("k")).isEqualTo(BYTES);
         assertThat(expired()).isEmpty();
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).as("every row has its checksum")
+        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).as("every row has its checksum")
                 .isTrue();
         // The rule that took it still matches, and leaves it alone now.
         assertThat(expire("object.age > days(30)").rules().getFirst().planned()).isZero();
@@ -126,7 +126,7 @@ class ExpiryTest extends EngineScenario {
     void afterSevenDaysItIsGoneForGoodWithItsBytes() throws Exception {
         node.clock().advance(MONTH);
         expire("object.age > days(30)");
-        node.clock().advance(Expiry.KEPT.minusHours(1));
+        node.clock().advance(Expiry.UNDELETE_PERIOD.minusHours(1));
         upkeep();
         assertThat(expired()).hasSize(1);
 
@@ -196,15 +196,15 @@ class ExpiryTest extends EngineScenario {
         node.clock().advance(MONTH);
         assertThat(run(1, "- { name: a, when: 'object.size == 10000', then: { expire: {} } }", Reach.CHANGED).rules()
                 .getFirst().planned()).isEqualTo(10);
-        assertThat(expiry().aside(node.bucket().ref())).isEqualTo(new Expiry.Aside(10, 100_000));
+        assertThat(expiry().softDeletedUsage(node.bucket().ref())).isEqualTo(new Expiry.Aside(10, 100_000));
 
-        expiry().drop(node.bucket().ref(), expired().stream().map(Expired::version).toList());
+        expiry().purge(node.bucket().ref(), expired().stream().map(Expired::version).toList());
 
         assertThat(expired()).isEmpty();
-        assertThat(expiry().aside(node.bucket().ref())).isEqualTo(new Expiry.Aside(0, 0));
+        assertThat(expiry().softDeletedUsage(node.bucket().ref())).isEqualTo(new Expiry.Aside(0, 0));
         assertThat(run(2, "- { name: b, when: 'object.size == 10000', then: { expire: {} } }", Reach.CHANGED).rules()
                 .getFirst().planned()).as("the brake still counts them").isZero();
-        node.clock().advance(Expiry.KEPT.plusDays(1));
+        node.clock().advance(Expiry.UNDELETE_PERIOD.plusDays(1));
         upkeep();
         assertThat(node.list()).hasSize(91);
     }
@@ -269,7 +269,7 @@ class ExpiryTest extends EngineScenario {
 
         VersionListing.Entry only = versions().stream().filter(entry -> entry instanceof VersionListing.Version
                 && entry.key().value().equals("other")).findFirst().orElseThrow();
-        node.cluster().store().delete(node.context(), ObjectRef.current(TestNode.BUCKET, only.key()).at(
+        node.cluster().store().delete(node.context(), ObjectRef.current(TestNode.BUCKET, only.key()).atVersion(
                 ((VersionListing.Version) only).id()), WriteCondition.ALWAYS);
         expire(markers);
 
@@ -316,7 +316,7 @@ class ExpiryTest extends EngineScenario {
     @Test
     void aHoldKeepsCurrentAndOldVersions() throws Exception {
         keepVersions();
-        node.cluster().store().tag(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey("k")),
+        node.cluster().store().setTags(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey("k")),
                 new Tags(java.util.Map.of("matter", "x")));
         node.put("k", OTHER);
         node.clock().advance(MONTH);
@@ -353,8 +353,8 @@ class ExpiryTest extends EngineScenario {
         // Another day alone does not let them go: a person has to.
         node.clock().advance(Duration.ofDays(2));
         assertThat(run(2, rest, Reach.CHANGED).rules().getFirst().planned()).isZero();
-        assertThat(expiry().held(node.bucket().ref())).hasSize(1);
-        assertThat(expiry().allow(node.bucket().ref(), Duration.ofHours(1))).hasSize(1);
+        assertThat(expiry().brakedPolicies(node.bucket().ref())).hasSize(1);
+        assertThat(expiry().releaseBrake(node.bucket().ref(), Duration.ofHours(1))).hasSize(1);
         assertThat(run(2, rest, Reach.CHANGED).rules().getFirst().planned()).isEqualTo(131);
         assertThat(node.engine().alarms()).isEmpty();
         assertThat(node.list()).hasSize(49);
@@ -369,12 +369,12 @@ class ExpiryTest extends EngineScenario {
         node.inForce(held);
         assertThat(node.engine().alarms()).isEmpty();
 
-        node.engine().brakes().look();
-        node.engine().brakes().look();
+        node.engine().brakes().refresh();
+        node.engine().brakes().refresh();
         assertThat(node.engine().alarms()).singleElement().satisfies(alarm -> assertThat(alarm.subject())
                 .isEqualTo("expiry in bucket raw-2026 by policy archive"));
         node.removePolicy();
-        node.engine().brakes().look();
+        node.engine().brakes().refresh();
         assertThat(node.engine().alarms()).isEmpty();
     }
 
@@ -384,11 +384,11 @@ class ExpiryTest extends EngineScenario {
         for (String key : node.list()) {
             node.delete(key);
         }
-        node.engine().brakes().look();
+        node.engine().brakes().refresh();
         assertThat(node.engine().alarms()).as("the brake holds the policy nevertheless").hasSize(1);
 
         node.cluster().store().deleteContainer(node.context(), TestNode.BUCKET);
-        node.engine().brakes().look();
+        node.engine().brakes().refresh();
         assertThat(node.engine().alarms()).isEmpty();
     }
 

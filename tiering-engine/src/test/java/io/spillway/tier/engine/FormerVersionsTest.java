@@ -30,7 +30,7 @@ class FormerVersionsTest extends EngineScenario {
     }
 
     private static ObjectRef ref(VersionId version) {
-        return ObjectRef.current(TestNode.BUCKET, new ObjectKey("k")).at(version);
+        return ObjectRef.current(TestNode.BUCKET, new ObjectKey("k")).atVersion(version);
     }
 
     private void delete(VersionId version) throws Exception {
@@ -122,7 +122,7 @@ class FormerVersionsTest extends EngineScenario {
         assertThat(remoteKeys()).isEmpty();
         assertThat(((Location.Remote) place()).copy().target()).isEqualTo("deep");
         assertThat(read()).isEqualTo(BYTES);
-        assertThat(List.copyOf(node.directory().objects().byTarget(node.bucket().ref()).keySet()))
+        assertThat(List.copyOf(node.directory().objects().usageByTarget(node.bucket().ref()).keySet()))
                 .containsExactly("deep");
     }
 }

@@ -93,7 +93,7 @@ class HangingTargetTest extends EngineScenario {
         });
         node.clock().advance(TestNode.GARBAGE_GRACE.plusHours(1));
 
-        node.engine().beginToCollect();
+        node.engine().startGarbageCollection();
         assertThat(hangs.await(1, TimeUnit.MINUTES)).isTrue();
         for (int i = 0; i < 6000 && !remoteKeys().isEmpty(); i++) {
             TimeUnit.MILLISECONDS.sleep(10);

@@ -118,7 +118,7 @@ class HistoryLocksTest extends EngineScenario {
     }
 
     private String newestBackup() throws Exception {
-        return node.directory().backups().recorded(node.bucket().ref()).getFirst().object().key()
+        return node.directory().backups().latestBackups(node.bucket().ref()).getFirst().object().key()
                 .substring(TestNode.PREFIX.length());
     }
 
@@ -142,15 +142,15 @@ class HistoryLocksTest extends EngineScenario {
         assertThat(locks).containsKeys(remoteKeys().toArray(String[]::new)).doesNotContainKey(newestBackup());
 
         node.clock().advance(HISTORY.dividedBy(168));
-        node.engine().locks().look();
+        node.engine().locks().maintainLocks();
         allIsLockedForTheHistory();
         requests.set(0);
         node.clock().advance(Duration.ofDays(6));
-        node.engine().locks().look();
+        node.engine().locks().maintainLocks();
         assertThat(requests).as("of an idle bucket between two steps").hasValue(0);
 
         node.clock().advance(Duration.ofDays(3));
-        node.engine().locks().look();
+        node.engine().locks().maintainLocks();
         allIsLockedForTheHistory();
     }
 
@@ -188,12 +188,12 @@ class HistoryLocksTest extends EngineScenario {
         permitted = false;
         node.put("a", bytes(1, 100));
         var _ = node.inForce(LOCKING);
-        node.engine().protector().roundNow();
+        node.engine().protector().runRoundsNow();
         assertThat(remoteKeys()).isNotEmpty();
         assertThat(node.directory().history().state(node.bucket().ref()).progress().recoveryPoint()).isEmpty();
 
         permitted = true;
-        node.engine().protector().roundNow();
+        node.engine().protector().runRoundsNow();
         assertThat(node.directory().history().state(node.bucket().ref()).progress().recoveryPoint()).isPresent();
         assertThat(locks).containsKeys(remoteKeys().toArray(String[]::new)).containsKey(newestBackup());
     }
@@ -205,7 +205,7 @@ class HistoryLocksTest extends EngineScenario {
         assertThat(node.engine().alarms()).anyMatch(alarm -> alarm.subject().startsWith("locks of protected bucket"));
 
         permitted = true;
-        node.engine().locks().look();
+        node.engine().locks().maintainLocks();
 
         allIsLockedForTheHistory();
         assertThat(node.engine().alarms()).isEmpty();
@@ -217,13 +217,13 @@ class HistoryLocksTest extends EngineScenario {
         Instant until = now().plus(Duration.ofDays(3653)).truncatedTo(ChronoUnit.SECONDS);
         var store = node.cluster().store();
         store.setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
-        store.setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.PLAIN);
-        store.lock(node.context(), TestNode.ref("k"),
+        store.setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.NO_DEFAULT_RETENTION);
+        store.changeLock(node.context(), TestNode.ref("k"),
                 new ObjectLock.Change.Retain(Optional.of(new ObjectLock.Retention(ObjectLock.Mode.COMPLIANCE, until))),
                 ObjectLock.Bypass.NONE);
         tier();
         assertThat(node.settle(monthAhead())).isTrue();
-        node.engine().retention().look();
+        node.engine().retention().updateLocks();
 
         assertThat(List.of(remoteKeys().getFirst(), newestBackup(), TargetOwnership.MARKER.value()))
                 .allSatisfy(key -> assertThat(locks.get(key)).as(key).isAfter(now().plus(Duration.ofDays(2500))));
@@ -231,7 +231,7 @@ class HistoryLocksTest extends EngineScenario {
         node.clock().advance(Duration.ofDays(1100));
         // A bucket rests after a walk.
         while (locks.get(remoteKeys().getFirst()).isBefore(until)) {
-            node.engine().retention().look();
+            node.engine().retention().updateLocks();
             Thread.sleep(20);
         }
         assertThat(List.of(remoteKeys().getFirst(), newestBackup(), TargetOwnership.MARKER.value()))

@@ -40,7 +40,7 @@ class IdleContainersTest extends EngineScenario {
     /** Counts how often open work is read in one round. */
     private int readsInARound() throws Exception {
         int before = node.readsOfOpenWork();
-        node.engine().round();
+        node.engine().runPass();
         return node.readsOfOpenWork() - before;
     }
 
@@ -48,27 +48,27 @@ class IdleContainersTest extends EngineScenario {
     private static int read(IdleContainers quiet, List<ContainerRef> containers) {
         int read = 0;
         for (ContainerRef container : containers) {
-            if (!quiet.contains(container, _ -> true)) {
+            if (!quiet.isIdle(container, _ -> true)) {
                 read++;
-                quiet.lookBegins(container);
-                quiet.releasedLater(container, Instant.MAX);
-                quiet.lookEnds(container);
+                quiet.beginScan(container);
+                quiet.recordFutureRelease(container, Instant.MAX);
+                quiet.endScan(container);
             }
         }
-        quiet.roundEnds();
+        quiet.endRound();
         return read;
     }
 
     @Test
     void ofTooManyContainersOnlyTheRestIsReadInEveryRound() {
         var quiet = new IdleContainers(_ -> 0, () -> Instant.EPOCH);
-        List<ContainerRef> containers = IntStream.range(0, IdleContainers.MOST + 2)
+        List<ContainerRef> containers = IntStream.range(0, IdleContainers.MAX_CONTAINERS + 2)
                 .mapToObj(i -> new ContainerRef("%064x".formatted(i))).toList();
         assertThat(read(quiet, containers)).isEqualTo(containers.size());
         assertThat(read(quiet, containers)).isEqualTo(2);
         assertThat(read(quiet, containers)).isEqualTo(2);
 
-        quiet.works(containers.getFirst());
+        quiet.markActive(containers.getFirst());
         List<ContainerRef> others = containers.subList(1, containers.size());
         assertThat(read(quiet, others)).as("one has taken the place of the one with work").isEqualTo(2);
         assertThat(read(quiet, others)).isEqualTo(1);

@@ -37,14 +37,14 @@ class IntelligentTieringTest extends EngineScenario {
 
     private void awaitRestore() {
         node.clock().advance(TAKES.plusMinutes(1));
-        assertThat(node.engine().restores().look()).isTrue();
+        assertThat(node.engine().restores().pollRestores()).isTrue();
     }
 
     @Test
     void aClientRestoresAnObjectThatNoAuditHasDoubted() throws Exception {
         node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-        var _ = node.engine().auditor().ask("cold").orElseThrow();
-        node.engine().auditor().look();
+        var _ = node.engine().auditor().requestAudit("cold").orElseThrow();
+        node.engine().auditor().runDueAudits();
         assertThat(node.engine().auditor().reports().getFirst().troubles()).isEmpty();
 
         assertThat(node.cluster().store().restore(node.context(), TestNode.ref("k"), 1, Speed.STANDARD)).isEmpty();
@@ -71,11 +71,11 @@ class IntelligentTieringTest extends EngineScenario {
         RemoteObjects.Held pack = objects.page(node.bucket().ref(), 0, 1).getFirst();
         var damaged = new RemoteObjects.Proof(RemoteObjects.Grade.WHOLE, now(),
                 Optional.of(new RemoteObjects.Doubt(RemoteObjects.Cause.ALTERED, now())));
-        objects.note(node.bucket().ref(), List.of(new RemoteObjects.Note(pack.id(), pack.object().key(), damaged)));
+        objects.saveVerifications(node.bucket().ref(), List.of(new RemoteObjects.Note(pack.id(), pack.object().key(), damaged)));
 
         node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-        var _ = node.engine().auditor().ask("cold").orElseThrow();
-        node.engine().auditor().look();
+        var _ = node.engine().auditor().requestAudit("cold").orElseThrow();
+        node.engine().auditor().runDueAudits();
 
         assertThat(objects.page(node.bucket().ref(), 0, 1).getFirst().proof().doubt().map(RemoteObjects.Doubt::cause))
                 .contains(RemoteObjects.Cause.ALTERED);

@@ -385,8 +385,8 @@ class NativeLayoutTest extends EngineScenario {
         somebodyPuts(K);
         somebodyPuts(new CloudKey("objects/raw-2026/theirs"));
         clock.advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-        node.engine().auditor().ask("cold").orElseThrow();
-        node.engine().auditor().look();
+        node.engine().auditor().requestAudit("cold").orElseThrow();
+        node.engine().auditor().runDueAudits();
         AuditReport report = node.engine().auditor().reports().getFirst();
         assertThat(report.count(Figure.OBJECTS)).isEqualTo(1);
         assertThat(report.count(Figure.UNOWNED)).as("the twin").isEqualTo(1);
@@ -456,7 +456,7 @@ class NativeLayoutTest extends EngineScenario {
         assertThat(fetched(CloudRef.newest(K))).isEqualTo(OTHER);
         assertThat(remoteKeys()).as("the old one travelled as a pack").hasSize(1);
         assertThat(node.read("k")).isEqualTo(OTHER);
-        assertThat(node.read(TestNode.ref("k").at(old.version()))).isEqualTo(BYTES);
+        assertThat(node.read(TestNode.ref("k").atVersion(old.version()))).isEqualTo(BYTES);
     }
 
     private Generation current() {
@@ -480,7 +480,7 @@ class NativeLayoutTest extends EngineScenario {
             assertThat(node.directory().transitions().plan(node.bucket().ref(), new Cause.ByRequest("test", now()),
                     new Movement.Tier("cold", node.cloud().identity().fingerprint(), "COLD", Duration.ZERO),
                     Map.of(new IntentId(
-                            HexId.inOrderOfTime(now().toEpochMilli(), new Random(version.length()))), version))
+                            HexId.timeOrdered(now().toEpochMilli(), new Random(version.length()))), version))
                     .stream().findFirst())
                     .isPresent();
         } catch (ObjectStoreException e) {

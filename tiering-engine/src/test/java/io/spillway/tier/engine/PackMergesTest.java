@@ -51,7 +51,7 @@ class PackMergesTest extends EngineScenario {
             packReads.addAndGet(ref.key().value().endsWith(".pack") ? 1 : 0);
             return store.open(ref, range);
         });
-        node.engine().merges().look();
+        node.engine().merges().mergeSmallPacks();
         faults.none();
     }
 

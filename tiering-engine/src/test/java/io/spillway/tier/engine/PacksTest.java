@@ -117,14 +117,14 @@ class PacksTest extends EngineScenario {
         node.delete("k");
         node.close();
         Queue<Step> steps = new ConcurrentLinkedQueue<>();
-        node = TestNode.open(folder, setup.withPacks(new PackLimits(16 << 20, SharedPack.MOST, TestNode.DEAD))
+        node = TestNode.open(folder, setup.withPacks(new PackLimits(16 << 20, SharedPack.MAX_INTENTS, TestNode.DEAD))
                 .withFailpoints((step, side) -> {
                     if (side == Side.AFTER && !step.name().matches("PLAN|BACKUP.*|NAMESPACE.*")) {
                         steps.add(step);
                     }
                 }));
         try (ExecutorService clients = Executors.newFixedThreadPool(32)) {
-            for (int i = 0; i < SharedPack.MOST; i++) {
+            for (int i = 0; i < SharedPack.MAX_INTENTS; i++) {
                 String key = "tiny-" + i;
                 Future<?> _ = clients.submit(() -> {
                     node.put(key, bytes(1, 10));

@@ -25,7 +25,7 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.audit.AuditReport;
 import io.spillway.tier.audit.AuditReport.Figure;
-import io.spillway.tier.audit.AuditReport.Trouble;
+import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.audit.AuditSettings;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.move.PackLimits;
@@ -116,8 +116,8 @@ class PairOfTargetsTest extends EngineScenario {
     }
 
     private AuditReport audit(String target) throws Exception {
-        node.engine().auditor().ask(target).orElseThrow();
-        node.engine().auditor().look();
+        node.engine().auditor().requestAudit(target).orElseThrow();
+        node.engine().auditor().runDueAudits();
         return node.engine().auditor().reports().stream().filter(report -> report.target().equals(target)).findFirst()
                 .orElseThrow();
     }
@@ -253,7 +253,7 @@ class PairOfTargetsTest extends EngineScenario {
 
         node.deepFaults().none();
         node.clock().advance(Duration.ofMinutes(10));
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
         assertThat(alarms()).isEmpty();
         settle();
         assertThat(target()).contains(TestNode.PAIR);
@@ -406,7 +406,7 @@ class PairOfTargetsTest extends EngineScenario {
         assertThat(keys(node.far(), ".pack")).isEqualTo(keys);
         assertThat(keys(node.far(), "/backups/" + node.bucket().ref())).isNotEmpty();
         assertThat(keys(node.far(), "/backups/namespace/")).isNotEmpty();
-        assertThat(node.directory().objects().byTarget(node.bucket().ref())).containsOnlyKeys(TestNode.OTHER_PAIR);
+        assertThat(node.directory().objects().usageByTarget(node.bucket().ref())).containsOnlyKeys(TestNode.OTHER_PAIR);
         everythingReads();
         assertThat(keys(node.cloud(), ".pack")).as("backups may still point there").isEqualTo(keys);
         collectPastTheGrace();
@@ -556,7 +556,7 @@ class PairOfTargetsTest extends EngineScenario {
         for (String name : List.of("cold", "deep", "cold")) {
             AuditReport report = audit(name);
             assertThat(report.count(Figure.REPAIRED)).as(name).isZero();
-            assertThat(report.troubles()).extracting(Trouble::cause)
+            assertThat(report.troubles()).extracting(FaultSummary::cause)
                     .containsExactly(name.equals("cold") ? Cause.MISSING : Cause.ALTERED);
         }
         assertThat(packs("target")).isEmpty();

@@ -93,7 +93,7 @@ class PairWithArchiveTest extends EngineScenario {
 
     private void pass(Duration time) {
         node.clock().advance(time);
-        node.engine().restores().look();
+        node.engine().restores().pollRestores();
     }
 
     private Optional<Restoration> restore(String key) throws Exception {
@@ -128,7 +128,7 @@ class PairWithArchiveTest extends EngineScenario {
             assertThat(restore(key).isPresent()).isEqualTo(key.startsWith("small") && !key.equals("small-0"));
             assertThat(node.stat(key).mayBeRestored()).isTrue();
             assertThat(node.cluster().store().restoration(node.context(), ref(key)))
-                    .contains(new Restoration.UnderWay());
+                    .contains(new Restoration.InProgress());
         }
         assertThat(cloud.requests()).hasSize(PACKS);
         pass(TAKES.plusMinutes(1));
@@ -169,7 +169,7 @@ class PairWithArchiveTest extends EngineScenario {
         assertThat(node.settle(now())).as("it takes hours, for which nobody waits").isTrue();
         assertThat(((Location.Remote) location("k")).copy().target()).isEqualTo(TestNode.PAIR);
         cloud.awaitRequests(PACKS);
-        while (node.engine().restores().underWay() < PACKS) {
+        while (node.engine().restores().runningCount() < PACKS) {
             // The cloud knows of a request before it is noted here.
             TimeUnit.MILLISECONDS.sleep(10);
         }
@@ -197,7 +197,7 @@ class PairWithArchiveTest extends EngineScenario {
     }
 
     private void audit() throws Exception {
-        node.engine().auditor().ask("deep").orElseThrow();
-        node.engine().auditor().look();
+        node.engine().auditor().requestAudit("deep").orElseThrow();
+        node.engine().auditor().runDueAudits();
     }
 }

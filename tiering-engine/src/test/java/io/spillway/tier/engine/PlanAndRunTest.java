@@ -18,18 +18,18 @@ import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.Problem;
 import io.spillway.cluster.api.transition.Expiry.Expired;
-import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.policy.Policy.PolicyVersion;
-import io.spillway.policy.bill.Terms;
+import io.spillway.policy.bill.BillingTerms;
 import io.spillway.tier.node.BytesSource;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.plan.NextRun;
 import io.spillway.tier.plan.PolicyPlan;
 import io.spillway.tier.plan.PolicyPlan.Amount;
-import io.spillway.tier.plan.PolicyPlan.Braked;
-import io.spillway.tier.plan.PolicyPlan.Found;
-import io.spillway.tier.plan.PolicyPlan.Uncopied;
+import io.spillway.tier.plan.PolicyPlan.BrakedBucket;
+import io.spillway.tier.plan.PolicyPlan.PlanResult;
+import io.spillway.tier.plan.PolicyPlan.UnreplicatedObjects;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.RunRequest.Reach;
 import org.junit.jupiter.api.Test;
@@ -52,13 +52,13 @@ class PlanAndRunTest extends EngineScenario {
     }
 
     private PolicyPlan plan(PolicyVersion next, Instant at) {
-        return new PolicyPlan(node.directory().candidates(), node.directory().transitions(), SiteCopies.NONE,
+        return new PolicyPlan(node.directory().candidates(), node.directory().transitions(), SiteReplicaVerifier.NONE,
                 Optional.empty(),
-                Optional.of(next), at, new NextRun(() -> Terms.unpriced(at)));
+                Optional.of(next), at, new NextRun(() -> BillingTerms.unpriced(at)));
     }
 
-    private static Found find(PolicyPlan plan) throws Exception {
-        return plan.find(_ -> {}, () -> true);
+    private static PlanResult find(PolicyPlan plan) throws Exception {
+        return plan.evaluate(_ -> {}, () -> true);
     }
 
     private static List<String> dueNow(PolicyPlan plan) throws Exception {
@@ -69,7 +69,7 @@ class PlanAndRunTest extends EngineScenario {
     }
 
     private List<String> expired() throws Exception {
-        return node.directory().expiry().expired(node.bucket().ref(), "", Optional.empty(), 100).stream()
+        return node.directory().expiry().listExpired(node.bucket().ref(), "", Optional.empty(), 100).stream()
                 .map(gone -> gone.key().value()).toList();
     }
 
@@ -114,7 +114,7 @@ class PlanAndRunTest extends EngineScenario {
                         - { name: old, when: 'object.age > days(30)', then: { tier: cold } }
                           - { name: held, when: object.locked, then: { hold: {} } }
                           - { name: lock, when: 'true', then: { retain: { mode: governance, until: object.created + years(1) } } }""");
-        Found found = find(plan(next, now()));
+        PlanResult found = find(plan(next, now()));
 
         assertThat(run(next).rules()).extracting(rule -> rule.rule() + " " + rule.planned()).contains("old 1",
                 "lock 1");
@@ -128,7 +128,7 @@ class PlanAndRunTest extends EngineScenario {
         tier();
         PolicyVersion next = version(2, 10, EXPIRE);
 
-        assertThat(find(plan(next, now())).braked()).containsExactly(new Braked(TestNode.BUCKET, 10, 1, 11));
+        assertThat(find(plan(next, now())).braked()).containsExactly(new BrakedBucket(TestNode.BUCKET, 10, 1, 11));
         RunReport report = run(next);
         assertThat(report.rules().getFirst().planned()).isEqualTo(10);
         assertThat(report.problems()).singleElement().asString().contains("1 more object is due");
@@ -142,8 +142,8 @@ class PlanAndRunTest extends EngineScenario {
                 - { name: old, when: 'object.age > days(30)', then: { expire: { requires: { site: paris } } } }
                   - { name: cold, when: 'object.age > days(20)', then: { tier: cold } }""");
 
-        Found found = find(plan(next, now()));
-        assertThat(found.uncopied()).containsExactly(new Uncopied(TestNode.BUCKET, 11, "there is no site paris"));
+        PlanResult found = find(plan(next, now()));
+        assertThat(found.uncopied()).containsExactly(new UnreplicatedObjects(TestNode.BUCKET, 11, "there is no site paris"));
         assertThat(found.braked()).as("nothing expires, so the brake holds nothing").isEmpty();
         assertThat(run(next).problems()).containsExactly(new Problem(Problem.Kind.WAITS, "bucket " + TestNode.BUCKET
                 + ": 11 versions are due by rule \"old\" and stay: there is no site paris"));
@@ -172,7 +172,7 @@ class PlanAndRunTest extends EngineScenario {
         tier();
         PolicyVersion next = version(2, 10, "- { name: old, when: 'object.age > days(30)', then: { tier: deep } }");
 
-        Found found = find(plan(next, now()));
+        PlanResult found = find(plan(next, now()));
         assertThat(found.rules().get("old").now()).isEqualTo(new Amount(0, 0));
         assertThat(found.rules().get("old").soon()).isEqualTo(new Amount(1, BYTES.length));
         assertThat(run(next).rules().getFirst().planned()).isZero();
@@ -190,12 +190,12 @@ class PlanAndRunTest extends EngineScenario {
         PolicyVersion version = version(2, 10, EXPIRE);
         run(version);
         Instant stays = now().plus(Duration.ofDays(20));
-        assertThat(node.directory().expiry().bringBack(node.bucket().ref(), node.directory().expiry()
-                .expired(node.bucket().ref(), "", Optional.empty(), 100).stream().map(Expired::version).toList(),
+        assertThat(node.directory().expiry().undelete(node.bucket().ref(), node.directory().expiry()
+                .listExpired(node.bucket().ref(), "", Optional.empty(), 100).stream().map(Expired::version).toList(),
                 stays))
                 .hasSize(1);
 
-        Found found = find(plan(version, now()));
+        PlanResult found = find(plan(version, now()));
         assertThat(found.rules().get("old").now().objects()).isZero();
         assertThat(found.rules().get("old").soon().objects()).isEqualTo(1);
         assertThat(run(version).rules().getFirst().planned()).isZero();

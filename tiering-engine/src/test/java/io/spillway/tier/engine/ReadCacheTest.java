@@ -51,8 +51,8 @@ class ReadCacheTest extends FarTargetScenario {
         }
         assertReads(node.context(), "k", BYTES, 5, 1000);
         assertThat(asked).hasSize(2);
-        assertThat(cache.uses()).containsEntry("cold",
-                new ReadCache.Use(3, BYTES.length + 2000, 2, BYTES.length + 1000, BYTES.length + 2000));
+        assertThat(cache.statistics()).containsEntry("cold",
+                new ReadCache.HitStatistics(3, BYTES.length + 2000, 2, BYTES.length + 1000, BYTES.length + 2000));
 
         assertReads(new RequestContext(new RequestContext.Principal.SystemPrincipal("audit"), "audit", Instant.MAX),
                 "k", BYTES, 0,
@@ -72,7 +72,7 @@ class ReadCacheTest extends FarTargetScenario {
             }
         }
         assertThat(fetched()).isLessThan(large.length * 1002L / 1000);
-        assertThat(cache.uses().get("cold").hitBytes()).isBetween(4L * large.length, 7L * large.length);
+        assertThat(cache.statistics().get("cold").hitBytes()).isBetween(4L * large.length, 7L * large.length);
     }
 
     @Test
@@ -176,6 +176,6 @@ class ReadCacheTest extends FarTargetScenario {
             assertReads(node.context(), "large", large, from, 500_001);
         }
 
-        assertThat(cache.uses().get("cold").hitBytes()).isZero();
+        assertThat(cache.statistics().get("cold").hitBytes()).isZero();
     }
 }

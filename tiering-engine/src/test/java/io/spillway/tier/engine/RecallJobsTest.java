@@ -98,7 +98,7 @@ class RecallJobsTest extends EngineScenario {
                     || now.cursor().at().isEmpty());
         }
         node.clock().advance(TAKES.plusMinutes(1));
-        node.engine().restores().look();
+        node.engine().restores().pollRestores();
         assertThat(node.settle(now())).isTrue();
     }
 
@@ -145,7 +145,7 @@ class RecallJobsTest extends EngineScenario {
     }
 
     private void tag(String key, Map<String, String> tags) throws Exception {
-        node.cluster().store().tag(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey(key)),
+        node.cluster().store().setTags(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey(key)),
                 new Tags(tags));
     }
 
@@ -262,7 +262,7 @@ class RecallJobsTest extends EngineScenario {
     @Test
     void aRecallThatNamesNoStayMakesNoneShorter() throws Exception {
         archived();
-        node.directory().transitions().stay(node.bucket().ref(), List.of(node.candidate("2026/3").generation()),
+        node.directory().transitions().pinLocal(node.bucket().ref(), List.of(node.candidate("2026/3").generation()),
                 Transitions.FOREVER);
         RecallJob job = planned(prefix("2026/"));
 

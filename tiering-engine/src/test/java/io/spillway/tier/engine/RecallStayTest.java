@@ -49,6 +49,6 @@ class RecallStayTest extends EngineScenario {
     }
 
     private void stay(Instant until) throws Exception {
-        node.directory().transitions().stay(node.bucket().ref(), List.of(node.candidate("k").generation()), until);
+        node.directory().transitions().pinLocal(node.bucket().ref(), List.of(node.candidate("k").generation()), until);
     }
 }

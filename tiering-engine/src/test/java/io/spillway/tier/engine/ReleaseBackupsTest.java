@@ -97,9 +97,9 @@ class ReleaseBackupsTest extends EngineScenario {
 
     private void pretendThatTheBackupHas(long length) throws Exception {
         var backups = node.directory().backups();
-        Recorded last = backups.recorded(node.bucket().ref()).getFirst();
+        Recorded last = backups.latestBackups(node.bucket().ref()).getFirst();
         RemoteObject object = last.object();
-        backups.record(node.bucket().ref(), new RemoteObject(object.target(), object.fingerprint(), object.bucket(),
+        backups.recordBackup(node.bucket().ref(), new RemoteObject(object.target(), object.fingerprint(), object.bucket(),
                 object.key(), object.version(), object.etag(), length, object.crc32c()), last.sequence(),
                 Optional.empty());
     }
@@ -126,14 +126,14 @@ class ReleaseBackupsTest extends EngineScenario {
     @Test
     void aBucketThatCannotBeCopiedIsOneAlarmUntilItCan() throws Exception {
         node.withoutRoomForCopies(true);
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isFalse();
+        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isFalse();
         assertThat(node.engine().alarms()).singleElement().satisfies(alarm -> {
             assertThat(alarm.subject()).isEqualTo("backups in target cold");
             assertThat(alarm.message()).contains("bucket " + TestNode.BUCKET + " could not be copied: it needs 5");
         });
 
         node.withoutRoomForCopies(false);
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         assertThat(node.engine().alarms()).isEmpty();
     }
 
@@ -150,15 +150,15 @@ class ReleaseBackupsTest extends EngineScenario {
         for (int day = 0; day < 9; day++) {
             for (int i = 0; i < 2; i++) {
                 node.put("k", bytes(day, 10 + i));
-                assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+                assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
             }
             node.clock().advance(Duration.ofDays(1));
         }
         List<BackupName> left = node.cloud().list("", ListCursor.START, 100).items().stream().map(Listing.Item::key)
                 .filter(ReleaseBackupsTest::isBackup).map(key -> BackupName.of(key).orElseThrow()).sorted().toList();
         assertThat(left).hasSize(7);
-        Instant newest = left.getLast().made();
-        assertThat(left).extracting(name -> Duration.between(name.made(), newest).toHours() / 24)
+        Instant newest = left.getLast().createdAt();
+        assertThat(left).extracting(name -> Duration.between(name.createdAt(), newest).toHours() / 24)
                 .as("the later one of each day").containsExactly(6L, 5L, 4L, 3L, 2L, 1L, 0L);
         assertThat(left).extracting(BackupName::sequence).as("two changes a day").doesNotHaveDuplicates()
                 .allMatch(sequence -> sequence % 2 == left.getFirst().sequence() % 2);

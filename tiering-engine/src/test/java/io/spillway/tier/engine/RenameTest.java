@@ -55,7 +55,7 @@ class RenameTest extends EngineScenario {
         renameAt.set(step);
         release();
         assertThat(node.candidate("renamed").local()).isFalse();
-        assertThat(node.directory().transitions().all(node.bucket().ref(), Optional.empty(), 10))
+        assertThat(node.directory().transitions().listIntents(node.bucket().ref(), Optional.empty(), 10))
                 .extracting(intent -> intent.generation().key().value()).containsExactly("renamed");
         collectPastTheGrace();
         assertThat(node.read("renamed")).isEqualTo(BYTES);
@@ -142,8 +142,8 @@ class RenameTest extends EngineScenario {
                 assertThat(node.read(object.getKey())).as("step %d", i).isEqualTo(object.getValue());
             }
         }
-        assertThat(node.engine().auditor().ask("cold")).isPresent();
-        node.engine().auditor().look();
+        assertThat(node.engine().auditor().requestAudit("cold")).isPresent();
+        node.engine().auditor().runDueAudits();
         assertThat(node.engine().auditor().reports().getFirst().troubles()).isEmpty();
         for (String key : model.keySet()) {
             node.delete(key);

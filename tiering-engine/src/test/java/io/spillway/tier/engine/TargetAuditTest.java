@@ -43,7 +43,7 @@ import io.spillway.cluster.api.transition.RemoteObjects.Version;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.audit.AuditReport;
 import io.spillway.tier.audit.AuditReport.Figure;
-import io.spillway.tier.audit.AuditReport.Trouble;
+import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.audit.AuditSettings;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.evidence.LostVersions;
@@ -157,8 +157,8 @@ class TargetAuditTest extends EngineScenario {
     }
 
     private AuditReport audit() throws Exception {
-        node.engine().auditor().ask("cold").orElseThrow();
-        node.engine().auditor().look();
+        node.engine().auditor().requestAudit("cold").orElseThrow();
+        node.engine().auditor().runDueAudits();
         return report();
     }
 
@@ -197,7 +197,7 @@ class TargetAuditTest extends EngineScenario {
     }
 
     private Held ofK() throws Exception {
-        return node.directory().objects().holding(node.bucket().ref(), node.candidate("k").generation().version())
+        return node.directory().objects().findByVersion(node.bucket().ref(), node.candidate("k").generation().version())
                 .orElseThrow();
     }
 
@@ -206,28 +206,28 @@ class TargetAuditTest extends EngineScenario {
         audit();
         node.clock().advance(Duration.ofMinutes(1));
         release();
-        assertThat(node.engine().auditor().listed(ofK())).as("it came after the last listing").isEmpty();
+        assertThat(node.engine().auditor().lastListedAt(ofK())).as("it came after the last listing").isEmpty();
 
         node.clock().advance(Duration.ofHours(25));
         Instant daily = now();
         Held before = ofK();
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         assertThat(ofK()).as("a listing writes nothing of an object").isEqualTo(before);
-        Optional<Instant> listed = node.engine().auditor().listed(ofK());
+        Optional<Instant> listed = node.engine().auditor().lastListedAt(ofK());
         assertThat(listed.orElseThrow()).isBetween(daily.minusSeconds(1), now());
         restart(setup);
-        node.engine().auditor().ask("cold").orElseThrow();
-        assertThat(node.engine().auditor().listed(ofK())).as("until the next one is over").isEqualTo(listed);
+        node.engine().auditor().requestAudit("cold").orElseThrow();
+        assertThat(node.engine().auditor().lastListedAt(ofK())).as("until the next one is over").isEqualTo(listed);
 
         Held held = ofK();
         node.damage(node.bucket().ref());
-        node.engine().auditor().look();
-        assertThat(node.engine().auditor().listed(held)).as("this one left the bucket out").isEqualTo(listed);
+        node.engine().auditor().runDueAudits();
+        assertThat(node.engine().auditor().lastListedAt(held)).as("this one left the bucket out").isEqualTo(listed);
 
         restart(setup);
         Files.delete(packs().getFirst());
         audit();
-        assertThat(node.engine().auditor().listed(ofK())).as("it is missing").isEmpty();
+        assertThat(node.engine().auditor().lastListedAt(ofK())).as("it is missing").isEmpty();
     }
 
     /** Such as those of a node that was lost after its last backup. */
@@ -255,11 +255,11 @@ class TargetAuditTest extends EngineScenario {
                 new UploadJournal.InMemoryUploadJournal()));
         assertThat(uploads()).containsExactlyInAnyOrder(known.getFirst(), unknown);
         // The failed moves may have paused the target, and nobody audits a paused one.
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
         assertThat(audit().over()).isTrue();
         assertThat(uploads()).as("it may be on its way").hasSize(2);
         node.clock().advance(TestNode.LONGEST_UPLOAD.plusHours(1));
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
 
         assertThat(audit().over()).isTrue();
 
@@ -356,7 +356,7 @@ class TargetAuditTest extends EngineScenario {
 
         AuditReport report = audit();
 
-        assertThat(report.troubles()).extracting(Trouble::cause, Trouble::objects, Trouble::versions)
+        assertThat(report.troubles()).extracting(FaultSummary::cause, FaultSummary::objects, FaultSummary::versions)
                 .containsExactly(tuple(Cause.MISSING, 1L, 1L));
         assertThat(alarms()).singleElement().satisfies(alarm -> {
             assertThat(alarm.subject()).isEqualTo("objects missing in target cold");
@@ -380,7 +380,7 @@ class TargetAuditTest extends EngineScenario {
         assertThat(alarms()).hasSize(1);
 
         node.delete("k");
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
 
         assertThat(alarms()).isEmpty();
         assertThat(report().troubles()).isEmpty();
@@ -402,7 +402,7 @@ class TargetAuditTest extends EngineScenario {
 
         AuditReport report = audit();
 
-        assertThat(report.troubles()).extracting(Trouble::cause, Trouble::objects)
+        assertThat(report.troubles()).extracting(FaultSummary::cause, FaultSummary::objects)
                 .containsExactly(tuple(Cause.ALTERED, 3L));
         assertThat(alarms()).singleElement().extracting(Alarm::subject).isEqualTo("objects altered in target cold");
         assertThat(lost()).hasSize(3);
@@ -494,16 +494,16 @@ class TargetAuditTest extends EngineScenario {
     @Test
     void aScheduledAuditDoesNotDownloadWhatWasJustUploaded() throws Exception {
         readsAgain = false;
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         release();
         node.clock().advance(Duration.ofMinutes(10));
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
 
         assertThat(report().count(Figure.BYTES_READ)).isLessThan(BYTES.length / 2);
         assertThat(report().count(Figure.SAMPLES)).isOne();
 
         node.clock().advance(Duration.ofDays(30));
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         assertThat(report().count(Figure.WHOLE)).isOne();
     }
 
@@ -515,7 +515,7 @@ class TargetAuditTest extends EngineScenario {
         assertThat(audit().count(Figure.WHOLE)).isEqualTo(1);
         flip(packs().getFirst(), 5000);
 
-        assertThat(audit().troubles()).extracting(Trouble::cause).containsExactly(Cause.ALTERED);
+        assertThat(audit().troubles()).extracting(FaultSummary::cause).containsExactly(Cause.ALTERED);
     }
 
     /** The target vouches for its bytes, and there is too little budget to read all of them. */
@@ -531,7 +531,7 @@ class TargetAuditTest extends EngineScenario {
             flip(packs().getFirst(), metachunk * TestNode.METACHUNK + 5_000);
         }
 
-        assertThat(audit().troubles()).extracting(Trouble::cause).containsExactly(Cause.ALTERED);
+        assertThat(audit().troubles()).extracting(FaultSummary::cause).containsExactly(Cause.ALTERED);
     }
 
     @Test
@@ -541,7 +541,7 @@ class TargetAuditTest extends EngineScenario {
         release();
         faults.empty(held().getFirst().object().key());
 
-        assertThat(audit().troubles()).extracting(Trouble::cause).containsExactly(Cause.ALTERED);
+        assertThat(audit().troubles()).extracting(FaultSummary::cause).containsExactly(Cause.ALTERED);
         assertThat(lost()).hasSize(1);
     }
 
@@ -558,7 +558,7 @@ class TargetAuditTest extends EngineScenario {
         }
         Files.write(packs().getFirst(), bytes);
 
-        assertThat(audit().troubles()).extracting(Trouble::cause).containsExactly(Cause.ALTERED);
+        assertThat(audit().troubles()).extracting(FaultSummary::cause).containsExactly(Cause.ALTERED);
     }
 
     @Test
@@ -569,7 +569,7 @@ class TargetAuditTest extends EngineScenario {
             throw new CloudException.Archived("reading " + ref.key());
         });
 
-        assertThat(audit().troubles()).extracting(Trouble::cause).containsExactly(Cause.ARCHIVED);
+        assertThat(audit().troubles()).extracting(FaultSummary::cause).containsExactly(Cause.ARCHIVED);
         assertThat(alarms()).singleElement().extracting(Alarm::subject).isEqualTo("objects archived in target cold");
         faults.none();
         assertThat(audit().troubles()).isEmpty();
@@ -585,28 +585,28 @@ class TargetAuditTest extends EngineScenario {
         long proven = report().count(Figure.WHOLE);
         calls.set(0);
         node.clock().advance(Duration.ofMinutes(9));
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         assertThat(calls).as("it is not ten minutes yet").hasValue(0);
 
         isArchived = true;
         node.clock().advance(Duration.ofMinutes(2));
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
 
         assertThat(report().troubles()).containsExactly(
-                new Trouble(Cause.ARCHIVED, 2, 2, report().troubles().getFirst().example()));
+                new FaultSummary(Cause.ARCHIVED, 2, 2, report().troubles().getFirst().example()));
         calls.set(0);
         node.clock().advance(Duration.ofHours(23));
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         assertThat(calls).as("what is in doubt is proven again once a day").hasValue(0);
         isArchived = false;
         node.clock().advance(Duration.ofDays(2));
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         assertThat(report().troubles()).isEmpty();
         Path pack = packs().getFirst();
         Files.move(pack, pack.resolveSibling(pack.getFileName().toString().replace("-1.pack", "-2.pack")));
         node.clock().advance(Duration.ofDays(1).plusMinutes(1));
-        node.engine().auditor().look();
-        assertThat(report().troubles()).extracting(Trouble::cause).containsExactly(Cause.MISSING);
+        node.engine().auditor().runDueAudits();
+        assertThat(report().troubles()).extracting(FaultSummary::cause).containsExactly(Cause.MISSING);
         assertThat(report().count(Figure.UNOWNED)).isOne();
         assertThat(report().count(Figure.WHOLE)).as("a look proves nothing").isEqualTo(proven);
     }
@@ -630,13 +630,13 @@ class TargetAuditTest extends EngineScenario {
         readsAgain = false;
         release();
         restart(setup.withAudit(new AuditSettings(Duration.ofDays(30), 1000, 1)));
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         isArchived = true;
         assertThat(audit().count(Figure.BYTES_READ)).as("a doubt is looked into at any price").isGreaterThan(1);
         isArchived = false;
 
         node.clock().advance(Duration.ofHours(25));
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
 
         assertThat(report().troubles()).isEmpty();
     }
@@ -661,16 +661,16 @@ class TargetAuditTest extends EngineScenario {
         whileItIsListed = () -> {
             whileItIsListed = () -> {};
             try {
-                answers.add(node.engine().auditor().ask("cold").orElseThrow());
+                answers.add(node.engine().auditor().requestAudit("cold").orElseThrow());
             } catch (ObjectStoreException e) {
                 throw new IllegalStateException(e);
             }
         };
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         assertThat(answers).singleElement().satisfies(answer -> assertThat(answer.over()).isFalse());
         assertThat(report().over()).as("it is still to come").isFalse();
 
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         assertThat(report().over()).isTrue();
         assertThat(report().ended()).as("a look ends no audit").isPresent().isNotEqualTo(former);
     }
@@ -688,8 +688,8 @@ class TargetAuditTest extends EngineScenario {
 
         for (int day = 1; day < 30; day++) {
             node.clock().advance(Duration.ofDays(1));
-            node.engine().auditor().look();
-            assertThat(node.engine().auditor().compared("cold").orElseThrow()).as("the last listing on day %d", day)
+            node.engine().auditor().runDueAudits();
+            assertThat(node.engine().auditor().lastComparedAt("cold").orElseThrow()).as("the last listing on day %d", day)
                     .isAfter(node.clock().instant().minus(Duration.ofDays(11)));
         }
 
@@ -697,7 +697,7 @@ class TargetAuditTest extends EngineScenario {
         assertThat(node.engine().alarms()).filteredOn(alarm -> alarm.subject().equals("audit budget of target cold"))
                 .singleElement().asString().contains("tier.audit-requests to at least 40");
         restart(setup.withAudit(new AuditSettings(Duration.ofDays(30), 40, 1 << 30)));
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         assertThat(node.engine().alarms()).extracting(Alarm::subject).doesNotContain("audit budget of target cold");
     }
 
@@ -723,16 +723,16 @@ class TargetAuditTest extends EngineScenario {
         assertThat(calls.get()).isBetween(20L, 25L);
         long found = first.troubles().getFirst().objects();
         assertThat(found).isBetween(20L, 25L);
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         assertThat(calls.get()).as("nothing is asked before the month is over").isLessThanOrEqualTo(25);
 
         restart(setup);
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         assertThat(alarms()).as("a restart tells again").hasSize(1);
         node.clock().advance(Duration.ofDays(31));
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         assertThat(report().over()).isTrue();
-        assertThat(report().troubles()).extracting(Trouble::objects).containsExactly(objects + 1L);
+        assertThat(report().troubles()).extracting(FaultSummary::objects).containsExactly(objects + 1L);
         assertThat(report().count(Figure.OBJECTS)).isBetween(objects + 1L, objects + 2L);
         assertThat(lost()).hasSize(objects + 1);
         assertThat(alarms()).hasSize(1);
@@ -806,7 +806,7 @@ class TargetAuditTest extends EngineScenario {
 
         AuditReport report = audit();
 
-        assertThat(report.troubles()).extracting(Trouble::objects, Trouble::versions)
+        assertThat(report.troubles()).extracting(FaultSummary::objects, FaultSummary::versions)
                 .containsExactly(tuple(1L, 12L));
         assertThat(lost()).extracting(version -> version.key().value()).containsExactlyElementsOf(small);
     }

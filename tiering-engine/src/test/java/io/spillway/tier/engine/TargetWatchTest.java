@@ -47,13 +47,13 @@ class TargetWatchTest extends EngineScenario {
         Path elsewhere = Files.move(target, folder.resolve("elsewhere"));
         Files.createDirectory(target);
 
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
 
         assertThat(node.engine().alarms()).singleElement().extracting(Alarm::subject).isEqualTo("target cold");
         Files.delete(target);
         Files.move(elsewhere, target);
         node.clock().advance(Duration.ofMinutes(6));
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
         assertThat(node.engine().alarms()).isEmpty();
     }
 
@@ -64,15 +64,15 @@ class TargetWatchTest extends EngineScenario {
         Files.delete(pack);
         readFails();
 
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
 
         assertThat(node.engine().alarms()).singleElement()
                 .satisfies(alarm -> assertThat(alarm.message()).contains("raw-2026/k"));
         assertThat(location()).as("the pointer stays").isInstanceOf(Location.Remote.class);
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
         assertThat(node.engine().alarms()).hasSize(1);
         Files.write(pack, bytes);
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
         assertThat(node.engine().alarms()).isEmpty();
         assertThat(node.read("k")).isEqualTo(BYTES);
     }
@@ -82,7 +82,7 @@ class TargetWatchTest extends EngineScenario {
         Files.delete(pack());
         readFails();
         node.damage(node.bucket().ref());
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
         assertThat(node.engine().alarms()).singleElement()
                 .satisfies(alarm -> assertThat(alarm.message()).contains("reads of an object fail"));
     }
@@ -92,10 +92,10 @@ class TargetWatchTest extends EngineScenario {
         CloudKey key = new CloudKey(remoteKeys().getFirst());
         node.cloud().delete(java.util.List.of(node.cloud().stat(CloudRef.newest(key)).ref()));
         readFails();
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
         assertThat(node.engine().alarms()).hasSize(1);
         node.delete("k");
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
         assertThat(node.engine().alarms()).isEmpty();
     }
 
@@ -113,21 +113,21 @@ class TargetWatchTest extends EngineScenario {
         }, setup().keys(), Compression.off());
         var alarms = new AlarmBook(node.clock());
         var breaker = new TargetCircuitBreaker(node.clock(), alarms, Optional::empty);
-        breaker.worked(slow);
+        breaker.recordUpload(slow);
         var watch = new TargetWatch(_ -> Optional.of(slow), breaker, alarms, new TargetWatch.Directory(
                 node.directory().candidates(), node.directory().transitions(), node.directory().metachunks()),
                 node.clock(), System::nanoTime);
-        CloudReader reader = watch.watched("slow", store);
+        CloudReader reader = watch.monitorReads("slow", store);
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> reader.open(CloudRef.newest(new CloudKey("k")), ReadRange.of(0, 1)))
                     .isInstanceOf(CloudException.Unavailable.class);
         }
 
-        watch.look();
+        watch.checkAll();
 
         assertThat(looks).hasValue(1);
-        assertThat(alarms.standing()).singleElement().extracting(Alarm::subject).isEqualTo("target slow");
-        assertThat(breaker.pauses("slow")).isTrue();
+        assertThat(alarms.activeAlarms()).singleElement().extracting(Alarm::subject).isEqualTo("target slow");
+        assertThat(breaker.isPaused("slow")).isTrue();
     }
 
     @Test
@@ -141,36 +141,36 @@ class TargetWatchTest extends EngineScenario {
                 Compression.off());
         var alarms = new AlarmBook(node.clock());
         var breaker = new TargetCircuitBreaker(node.clock(), alarms, Optional::empty);
-        breaker.worked(hangs);
-        breaker.worked(works);
+        breaker.recordUpload(hangs);
+        breaker.recordUpload(works);
         var nanos = new AtomicLong();
         var watch = new TargetWatch(name -> Stream.of(hangs, works).filter(target -> target.name().equals(name))
                 .findFirst(), breaker, alarms, new TargetWatch.Directory(node.directory().candidates(),
                         node.directory().transitions(), node.directory().metachunks()),
                 node.clock(), nanos::get);
 
-        watch.look();
+        watch.checkAll();
 
         assertThat(looks).hasValue(1);
-        assertThat(watch.silentSince("works")).isEmpty();
+        assertThat(watch.unresponsiveSince("works")).isEmpty();
         nanos.addAndGet(Duration.ofSeconds(11).toNanos());
-        assertThat(watch.silentSince("hangs")).isPresent();
-        assertThat(alarms.standing()).isEmpty();
+        assertThat(watch.unresponsiveSince("hangs")).isPresent();
+        assertThat(alarms.activeAlarms()).isEmpty();
 
         nanos.addAndGet(Duration.ofSeconds(50).toNanos());
-        watch.look();
+        watch.checkAll();
 
         assertThat(looks).hasValue(2);
-        assertThat(alarms.standing()).singleElement().satisfies(alarm -> {
+        assertThat(alarms.activeAlarms()).singleElement().satisfies(alarm -> {
             assertThat(alarm.subject()).isEqualTo("target hangs");
             assertThat(alarm.message()).startsWith("does not answer since ");
         });
 
         answers.release(10);
-        for (int i = 0; i < 6000 && !alarms.standing().isEmpty(); i++) {
+        for (int i = 0; i < 6000 && !alarms.activeAlarms().isEmpty(); i++) {
             Thread.sleep(10);
         }
-        assertThat(alarms.standing()).isEmpty();
+        assertThat(alarms.activeAlarms()).isEmpty();
     }
 
     @Test
@@ -189,7 +189,7 @@ class TargetWatchTest extends EngineScenario {
         Path elsewhere = Files.move(target, folder.resolve("elsewhere"));
         Files.createDirectory(target);
 
-        node.engine().lookAtTargets();
+        node.engine().checkTargets();
 
         assertThat(node.engine().settle("other", now(), Duration.ofMinutes(1))).isTrue();
         Files.delete(target);

@@ -24,7 +24,7 @@ import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.fault.Failpoints;
-import io.spillway.tier.pace.ClientsFirst;
+import io.spillway.tier.pace.MoveThrottle;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,7 +36,7 @@ class IntentJournalTest {
     private final List<Long> begun = new ArrayList<>();
     private final AtomicBoolean inUse = new AtomicBoolean();
     private final IntentJournal journal = new IntentJournal(noting(), Failpoints.NONE, new Random(1),
-            Clock.systemUTC(), new ClientsFirst(inUse::get, 1));
+            Clock.systemUTC(), new MoveThrottle(inUse::get, 1));
 
     /** Notes how many versions each plan or release names. */
     private Transitions noting() {

@@ -21,7 +21,7 @@ class MarkerReadsTest {
     void theMarkerIsReadOnceAPassAndARefusalIsNeverRemembered(@TempDir Path folder) throws Exception {
         var reads = new AtomicInteger();
         var isTakenOver = new AtomicBoolean();
-        var markers = new MarkerReads();
+        var markers = new OwnershipCache();
         try (CloudStore store = new FolderTarget().open(folder)) {
             var target = new Target("cold", "COLD", store, () -> {
                 reads.incrementAndGet();
@@ -30,17 +30,17 @@ class MarkerReadsTest {
                 }
             }, EncryptionKeys.NONE, Compression.off());
 
-            markers.prove(target);
-            markers.prove(target);
+            markers.verify(target);
+            markers.verify(target);
             assertThat(reads).hasValue(1);
-            markers.forget(target);
-            markers.prove(target);
+            markers.invalidate(target);
+            markers.verify(target);
             assertThat(reads).hasValue(2);
 
             isTakenOver.set(true);
-            markers.passBegins();
-            assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(() -> markers.prove(target));
-            assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(() -> markers.prove(target));
+            markers.beginScan();
+            assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(() -> markers.verify(target));
+            assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(() -> markers.verify(target));
         }
     }
 }

@@ -32,7 +32,7 @@ public final class BytesSource implements ObjectSource {
     }
 
     @Override
-    public Map<ChecksumAlgorithm, byte[]> expected() {
+    public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
         return Map.of();
     }
 }

@@ -46,12 +46,12 @@ public final class TestKeys implements EncryptionKeys {
     }
 
     @Override
-    public Optional<EncryptionKey> of(AccountName account) {
+    public Optional<EncryptionKey> keyForAccount(AccountName account) {
         return isOff ? Optional.empty() : Optional.of(destroyed || rotated ? ANEW : ACCOUNT);
     }
 
     @Override
-    public Optional<EncryptionKey> ofNamespace() {
+    public Optional<EncryptionKey> keyForNamespace() {
         return Optional.of(NAMESPACE);
     }
 

@@ -55,7 +55,7 @@ import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.LargeObjects;
-import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.chunk.VolumeOwner;
@@ -128,7 +128,7 @@ public final class TestNode implements AutoCloseable {
     private volatile boolean clients;
     private volatile Optional<FormatLevel> level = Optional.empty();
     private volatile boolean sequential;
-    private volatile SiteCopies sites = SiteCopies.NONE;
+    private volatile SiteReplicaVerifier sites = SiteReplicaVerifier.NONE;
     private volatile Function<String, Optional<MovePrice>> prices = _ -> Optional.empty();
     private volatile int overhead = 1;
     private volatile PoolUse room = new PoolUse(1 << 30, 1 << 30);
@@ -270,7 +270,7 @@ public final class TestNode implements AutoCloseable {
         Owner owner = ownership.claim(CLUSTER.value());
         var target = new Target("cold", setup.storageClass(), setup.decoration().apply(plain),
                 () -> ownership.confirm(owner), setup.keys(), setup.compression())
-                .with(setup.target().layout(), Optional.empty());
+                .withLayout(setup.target().layout(), Optional.empty());
         TargetOwnership deepOwnership = TargetOwnership.of(deep);
         Owner deepOwner = deepOwnership.claim(CLUSTER.value());
         var other = new Target("deep", "DEEP", deepFaults.apply(deep), () -> deepOwnership.confirm(deepOwner),
@@ -288,8 +288,8 @@ public final class TestNode implements AutoCloseable {
                         LargeObjects.NONE, Set::of),
                 new All(List.of(target, other, Target.pair(target, other, pair), third,
                         Target.pair(other, third, otherPair)), emptied, alone),
-                new OnePolicy(), (site, bucket, versions, read) -> sites.look(site, bucket, versions, read),
-                new TieringPorts.Node(CLUSTER, TestPorts.always(new Epoch(directory.drawTerm(), NODE)),
+                new OnePolicy(), (site, bucket, versions, read) -> sites.verifyReplicas(site, bucket, versions, read),
+                new TieringPorts.Node(CLUSTER, TestPorts.always(new Epoch(directory.allocateTerm(), NODE)),
                         folder.resolve("scratch")),
                 view);
         var settings = new EngineSettings(2, 1 << 20, /* adaptive= */ false, Duration.ofMinutes(1),
@@ -331,7 +331,7 @@ public final class TestNode implements AutoCloseable {
         var configuration = new ClusterConfiguration(directory(folder), List.of(volume), owner, storage,
                 ClusterConfiguration.Services.DEFAULT, ClusterConfiguration.Profile.SMALL, Map.of(), Optional.empty());
         ClusterNode cluster = ClusterNode.open(configuration,
-                new ClusterNode.Surroundings((_, _, _, _) -> {}, new CloudRemoteChunks(name -> Optional.of(
+                new ClusterNode.Dependencies((_, _, _, _) -> {}, new CloudRemoteChunks(name -> Optional.of(
                         switch (name) {
                             case "cold" ->
                                 new ReadableTarget(plain.identity(), reader.get(), setup.keys(), restores.get());
@@ -347,8 +347,8 @@ public final class TestNode implements AutoCloseable {
                         setup.clock(), setup.clock()::ticks, new SecureRandom()));
         var node = new TestNode(folder, setup, plain, deep, far, pair, otherPair, deepFaults, farFaults,
                 cluster);
-        reader.set(node.engine.watch().watched("cold", reader.get()));
-        both.set(node.engine.watch().watched(PAIR, both.get()));
+        reader.set(node.engine.watch().monitorReads("cold", reader.get()));
+        both.set(node.engine.watch().monitorReads(PAIR, both.get()));
         restores.set(Optional.of(node.engine.restores()));
         corruption.set(node.engine.auditor()::noteCorruptRead);
         return node;
@@ -424,13 +424,13 @@ public final class TestNode implements AutoCloseable {
         sequential = true;
     }
 
-    public void haveSites(SiteCopies others) {
+    public void haveSites(SiteReplicaVerifier others) {
         sites = others;
     }
 
     /** From now on room in the targets costs something, and requests do not. */
     public void knowPrices() {
-        knowPrices(_ -> new MovePrice(Tariff.disks(1, "USD"), RemoteLayout.single(64 << 20, 16 << 20)));
+        knowPrices(_ -> new MovePrice(Tariff.disks(1, "USD"), RemoteLayout.unpacked(64 << 20, 16 << 20)));
     }
 
     public void knowPrices(Function<String, MovePrice> byTarget) {
@@ -556,7 +556,7 @@ public final class TestNode implements AutoCloseable {
 
     /** What expires objects in a run that is not the engine's own. */
     public Expirer expirer(PolicyVersion version) {
-        return new Expirer(directory().expiry(), SiteCopies.NONE, _ -> Optional.of(version), directory().time(),
+        return new Expirer(directory().expiry(), SiteReplicaVerifier.NONE, _ -> Optional.of(version), directory().time(),
                 _ -> {}, version);
     }
 

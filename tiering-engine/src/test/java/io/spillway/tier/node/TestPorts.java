@@ -30,7 +30,7 @@ final class TestPorts {
         var engine = node.directory();
         return new TieringPorts.Directory(engine.transitions(), engine.candidates(), engine.metachunks(),
                 engine.garbage(), engine.expiry(), engine.remoteObjects(), engine.backups(), engine.namespaceBackups(),
-                engine.texts(), engine::time, engine.levels(), engine.history(), engine.history());
+                engine.stateStore(), engine::time, engine.levels(), engine.history(), engine.history());
     }
 
     /**
@@ -49,7 +49,7 @@ final class TestPorts {
                 damaged(RemoteObjects.class, whole.objects(), damaged),
                 failing(ContainerBackups.class, whole.backups(), "copyTo", large,
                         _ -> new ObjectStoreException.InsufficientStorage("it needs 5 bytes, and 4 are left")),
-                whole.namespace(), whole.texts(), whole.time(), levels, whole.history(), whole.queue());
+                whole.namespace(), whole.stateStore(), whole.time(), levels, whole.history(), whole.queue());
     }
 
     private static Transitions counted(Transitions whole, AtomicInteger reads) {
@@ -90,7 +90,7 @@ final class TestPorts {
     static Leadership always(Epoch epoch) {
         return new Leadership() {
             @Override
-            public boolean isOurs() {
+            public boolean isLeader() {
                 return true;
             }
 

@@ -36,16 +36,16 @@ class AdaptiveRateTest {
         double due = 0;
         for (int step = 0; step < seconds * STEPS_A_SECOND; step++) {
             clock.addAndGet(1_000_000_000L / STEPS_A_SECOND);
-            double share = moving && rate.pause() == 0 ? Math.min(1, rate.perSecond() / FULL) : 0;
+            double share = moving && rate.remainingPauseNanos() == 0 ? Math.min(1, rate.bytesPerSecond() / FULL) : 0;
             if (share > 0) {
-                rate.worked((long) (share * FULL / STEPS_A_SECOND));
+                rate.recordMovedBytes((long) (share * FULL / STEPS_A_SECOND));
             }
             shares += share;
             for (due += requestsASecond / STEPS_A_SECOND; due >= 1; due--) {
                 double millis = 3 * Math.exp(0.4 * random.nextGaussian())
                         + (random.nextDouble() < (share - knee) / 4 ? 30 : 0);
                 latencies.add((long) (millis * 1e6));
-                rate.request(Kind.WRITE, Duration.ofNanos(latencies.getLast()));
+                rate.recordClientRequest(Kind.WRITE, Duration.ofNanos(latencies.getLast()));
             }
         }
         Collections.sort(latencies);
@@ -74,13 +74,13 @@ class AdaptiveRateTest {
     @Test
     void theRateFallsWithinSecondsAndComesBack() {
         run(120, 400, 1, true);
-        assertThat(rate.perSecond()).isInfinite();
+        assertThat(rate.bytesPerSecond()).isInfinite();
 
         run(8, 400, 0.05, true);
-        assertThat(rate.perSecond()).isLessThan(0.2 * FULL);
+        assertThat(rate.bytesPerSecond()).isLessThan(0.2 * FULL);
 
         run(60, 400, 1, true);
-        assertThat(rate.perSecond()).isInfinite();
+        assertThat(rate.bytesPerSecond()).isInfinite();
     }
 
     @Test
@@ -88,18 +88,18 @@ class AdaptiveRateTest {
         run(60, 400, 1, true);
         run(10, 0, 1, true);
 
-        assertThat(rate.perSecond()).isEqualTo(2.0 * MIB);
+        assertThat(rate.bytesPerSecond()).isEqualTo(2.0 * MIB);
     }
 
     @Test
     void movesAfterAnIdleTimeDoNotInheritACollapsedRate() {
         run(10, 400, 1, false);
         run(10, 400, -1, true);
-        assertThat(rate.perSecond()).isEqualTo(1.0 * MIB);
+        assertThat(rate.bytesPerSecond()).isEqualTo(1.0 * MIB);
         run(15, 400, 1, false);
 
         run(8, 400, 1, true);
 
-        assertThat(rate.perSecond()).isGreaterThan(FULL / 2);
+        assertThat(rate.bytesPerSecond()).isGreaterThan(FULL / 2);
     }
 }

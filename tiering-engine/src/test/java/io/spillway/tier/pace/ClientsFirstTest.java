@@ -30,12 +30,12 @@ class ClientsFirstTest {
     private final AtomicBoolean inUse = new AtomicBoolean(true);
     private final AtomicBoolean over = new AtomicBoolean();
     private final AtomicInteger looks = new AtomicInteger();
-    private final ClientsFirst clients = new ClientsFirst(inUse::get, 1);
+    private final MoveThrottle clients = new MoveThrottle(inUse::get, 1);
 
     private CountDownLatch waiting() {
         CountDownLatch ended = new CountDownLatch(1);
         Thread.ofVirtual().start(() -> {
-            clients.await(true, 1, looks::incrementAndGet, over::get);
+            clients.awaitPermit(true, 1, looks::incrementAndGet, over::get);
             ended.countDown();
         });
         return ended;
@@ -44,7 +44,7 @@ class ClientsFirstTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aPackWaitsForThePackOrObjectBeforeItUntilClientsAreGone(boolean isPack) throws Exception {
-        clients.await(isPack, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
+        clients.awaitPermit(isPack, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
         assertThat(looks).as("the first goes at once").hasValue(0);
 
         CountDownLatch second = waiting();
@@ -58,9 +58,9 @@ class ClientsFirstTest {
 
     @Test
     void whatMovedWhileClientsWereGoneIsNotOwedWhenTheyAreBack() throws Exception {
-        clients.await(true, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
+        clients.awaitPermit(true, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
         inUse.set(false);
-        clients.await(true, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
+        clients.awaitPermit(true, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
         inUse.set(true);
 
         assertThat(waiting().await(2, TimeUnit.MINUTES)).isTrue();
@@ -79,16 +79,16 @@ class ClientsFirstTest {
     @Timeout(300)
     void largeObjectsAreReadWithRestsWhileClientsAreThereAndThereIsTime() throws Exception {
         PackContent some = _ -> new ByteArrayInputStream(new byte[2 << 20]);
-        assertThat(timeToRead(clients.gently(some, Duration.ofHours(1)), 2 << 20))
+        assertThat(timeToRead(clients.throttled(some, Duration.ofHours(1)), 2 << 20))
                 .isGreaterThan(Duration.ofMillis(150));
 
         byte[] mebibyte = new byte[1 << 20];
         PackContent much = _ -> new SequenceInputStream(Collections
                 .enumeration(Stream.generate(() -> new ByteArrayInputStream(mebibyte)).limit(1024).toList()));
-        assertThat(clients.gently(much, Duration.ZERO).open(0).transferTo(OutputStream.nullOutputStream()))
+        assertThat(clients.throttled(much, Duration.ZERO).open(0).transferTo(OutputStream.nullOutputStream()))
                 .isEqualTo(1 << 30);
         inUse.set(false);
-        assertThat(clients.gently(much, Duration.ofHours(1)).open(0).transferTo(OutputStream.nullOutputStream()))
+        assertThat(clients.throttled(much, Duration.ofHours(1)).open(0).transferTo(OutputStream.nullOutputStream()))
                 .isEqualTo(1 << 30);
     }
 
@@ -96,37 +96,37 @@ class ClientsFirstTest {
     void movesStopGivingWayWhenTheDisksAreNearlyFullUnlessTheyAreToWaitAlways() {
         var free = new AtomicLong(11);
         var clock = new AtomicLong();
-        var paced = ClientsFirst.whileThereIsRoom(inUse::get, 1, false, () -> new PoolUse(100, free.get()), clock::get);
-        var waiting = ClientsFirst.whileThereIsRoom(inUse::get, 0, false, () -> new PoolUse(100, free.get()),
+        var paced = MoveThrottle.unlessDisksFull(inUse::get, 1, false, () -> new PoolUse(100, free.get()), clock::get);
+        var waiting = MoveThrottle.unlessDisksFull(inUse::get, 0, false, () -> new PoolUse(100, free.get()),
                 clock::get);
-        assertThat(paced.areThere()).isTrue();
+        assertThat(paced.isThrottling()).isTrue();
 
         free.set(9);
         clock.addAndGet(Duration.ofSeconds(5).toNanos());
-        assertThat(paced.areThere()).isFalse();
-        assertThat(waiting.areThere()).isTrue();
+        assertThat(paced.isThrottling()).isFalse();
+        assertThat(waiting.isThrottling()).isTrue();
 
         free.set(11);
         clock.addAndGet(Duration.ofSeconds(5).toNanos());
-        assertThat(paced.areThere()).isTrue();
+        assertThat(paced.isThrottling()).isTrue();
     }
 
     @Test
     void nobodyWaitsAtTheEnd() throws Exception {
-        clients.await(true, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
+        clients.awaitPermit(true, HOUR_OF_BYTES, looks::incrementAndGet, over::get);
         over.set(true);
         assertThat(waiting().await(2, TimeUnit.MINUTES)).isTrue();
     }
 
     @Test
     void withoutAPaceNothingMovesBesideClients() throws Exception {
-        ClientsFirst alone = new ClientsFirst(inUse::get, 0);
+        MoveThrottle alone = new MoveThrottle(inUse::get, 0);
         for (boolean isPack : new boolean[]{true, false}) {
             inUse.set(true);
             looks.set(0);
             CountDownLatch ended = new CountDownLatch(1);
             Thread.ofVirtual().start(() -> {
-                alone.await(isPack, 1, looks::incrementAndGet, over::get);
+                alone.awaitPermit(isPack, 1, looks::incrementAndGet, over::get);
                 ended.countDown();
             });
             while (looks.get() < 2) {
@@ -141,19 +141,19 @@ class ClientsFirstTest {
     @Test
     void anAdaptiveRateStopsGivingWayToClientsThatNoticeNothingAndAFixedOneDoesNot() {
         var clock = new AtomicLong();
-        var adaptive = ClientsFirst.whileThereIsRoom(inUse::get, 1 << 20, true, () -> new PoolUse(100, 50), clock::get);
-        var fixed = ClientsFirst.whileThereIsRoom(inUse::get, 1 << 20, false, () -> new PoolUse(100, 50), clock::get);
+        var adaptive = MoveThrottle.unlessDisksFull(inUse::get, 1 << 20, true, () -> new PoolUse(100, 50), clock::get);
+        var fixed = MoveThrottle.unlessDisksFull(inUse::get, 1 << 20, false, () -> new PoolUse(100, 50), clock::get);
 
         for (int second = 0; second < 15; second++) {
-            for (ClientsFirst pace : List.of(adaptive, fixed)) {
-                pace.request(AdaptiveRate.Kind.READ, Duration.ofMillis(1));
-                pace.restAfter(System.nanoTime());
+            for (MoveThrottle pace : List.of(adaptive, fixed)) {
+                pace.recordClientRequest(AdaptiveRate.Kind.READ, Duration.ofMillis(1));
+                pace.pauseAfterStep(System.nanoTime());
             }
             clock.addAndGet(Duration.ofSeconds(1).toNanos());
         }
 
-        assertThat(adaptive.areThere()).isFalse();
-        assertThat(fixed.areThere()).isTrue();
+        assertThat(adaptive.isThrottling()).isFalse();
+        assertThat(fixed.isThrottling()).isTrue();
         assertThat(fixed.rate()).isEqualTo(1 << 20);
     }
 }

@@ -33,7 +33,7 @@ class CompressedPackTest {
         for (PackIdentity identity : PackSamples.identities(content, metachunk)) {
             int from = identity.metachunk() * metachunk;
             byte[] stored = compress(Arrays.copyOfRange(content, from, from + (int) identity.length()));
-            identities.add(identity.taking(stored.length));
+            identities.add(identity.withStoredLength(stored.length));
             bytes.write(stored);
         }
         return Pack.of(PackLayout.of(identities), PackSamples.at(bytes.toByteArray()));
@@ -62,7 +62,7 @@ class CompressedPackTest {
         }
 
         assertThat(rebuilt.toByteArray()).isEqualTo(content);
-        assertThat(reader.entries()).extracting(entry -> entry.identity().taking(entry.identity().length()))
+        assertThat(reader.entries()).extracting(entry -> entry.identity().withStoredLength(entry.identity().length()))
                 .isEqualTo(PackSamples.identities(content, metachunk));
         if (length >= BLOCK) {
             assertThat(stored.length).isLessThan(length - BLOCK / 2);
@@ -127,12 +127,12 @@ class CompressedPackTest {
     @Test
     void aCompressedMetachunkNeverTakesAsManyBytesAsItHas() throws IOException {
         int length = 2 * BLOCK + 100;
-        int saved = BlockTable.bytes(length);
+        int saved = BlockTable.tableBytes(length);
         ByteBuffer stored = ByteBuffer.allocate(length + 1).putInt(BLOCK).putInt(BLOCK).putInt(100 - saved);
-        assertThat(BlockTable.total(length, length)).isEqualTo(length + 1);
+        assertThat(BlockTable.paddedLength(length, length)).isEqualTo(length + 1);
         BlockTable table = BlockTable.of(length, length + 1, Arrays.copyOf(stored.array(), saved));
-        assertThat(table.stored(2)).isEqualTo(100 - saved);
+        assertThat(table.storedLength(2)).isEqualTo(100 - saved);
         assertThat(table.start(3)).isEqualTo(length);
-        assertThat(BlockTable.total(100, 100)).as("one block as it is").isEqualTo(100);
+        assertThat(BlockTable.paddedLength(100, 100)).as("one block as it is").isEqualTo(100);
     }
 }

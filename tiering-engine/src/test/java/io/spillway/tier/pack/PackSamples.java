@@ -47,7 +47,7 @@ public final class PackSamples {
 
     /** What the directory has of a metachunk: the SHA-256 of its block checksums. */
     public static String digest(byte[] metachunk) {
-        var checksums = ByteBuffer.allocate(4 * PackFormat.blocks(metachunk.length));
+        var checksums = ByteBuffer.allocate(4 * PackFormat.blockCount(metachunk.length));
         for (int from = 0; from < metachunk.length; from += PackFormat.BLOCK_BYTES) {
             var crc = new CRC32C();
             crc.update(metachunk, from, Math.min(PackFormat.BLOCK_BYTES, metachunk.length - from));

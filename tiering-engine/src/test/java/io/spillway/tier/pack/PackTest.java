@@ -78,7 +78,7 @@ class PackTest {
         PackLayout layout = PackLayout.of(PackSamples.identities(content, 2 * BLOCK + 1));
         byte[] expected = PackSamples.bytes(PackSamples.pack(content, 2 * BLOCK + 1));
         AtomicInteger opened = new AtomicInteger();
-        Pack pack = Pack.unread(layout, offset -> {
+        Pack pack = Pack.verifiedOnRead(layout, offset -> {
             opened.incrementAndGet();
             return PackSamples.at(content).open(offset);
         });
@@ -101,7 +101,7 @@ class PackTest {
         PackLayout layout = PackLayout.of(PackSamples.identities(content, 3 * BLOCK));
         byte[] other = content.clone();
         other[BLOCK + 250] ^= 1;
-        try (InputStream in = Pack.unread(layout, PackSamples.at(other)).open(0)) {
+        try (InputStream in = Pack.verifiedOnRead(layout, PackSamples.at(other)).open(0)) {
             in.skipNBytes(layout.entries().getFirst().dataOffset() + content.length);
             assertThatThrownBy(in::read).isInstanceOf(PackContentException.class)
                     .hasMessageContaining("block checksums");

@@ -15,14 +15,14 @@ public final class WholeMetachunks {
             only.get(block);
             return block.length == length ? metachunk : block;
         }
-        int blocks = PackFormat.blocks(length);
+        int blocks = PackFormat.blockCount(length);
         ByteBuffer stored = ByteBuffer.allocate(4 * blocks + length).position(4 * blocks);
         for (int block = 0; block < blocks; block++) {
             int from = block * Pack.BLOCK_BYTES;
             ByteBuffer next = compressor.compress(metachunk, from, Math.min(Pack.BLOCK_BYTES, length - from));
             stored.putInt(4 * block, next.remaining()).put(next);
         }
-        return BlockCompressor.pays(length, stored.position())
+        return BlockCompressor.savesEnough(length, stored.position())
                 ? Arrays.copyOf(stored.array(), stored.position())
                 : metachunk;
     }

@@ -29,7 +29,7 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.IntentId;
-import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.policy.Budget;
 import io.spillway.policy.Policy;
@@ -38,14 +38,14 @@ import io.spillway.policy.Rule.Action;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.bill.RemoteLayout;
-import io.spillway.policy.bill.Terms;
+import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.forecast.Conditions;
 import io.spillway.policy.forecast.Traffic;
 import io.spillway.policy.forecast.TrafficLog;
 import io.spillway.policy.forecast.TrafficLog.Purpose;
 import io.spillway.policy.price.Money;
 import io.spillway.policy.price.PairPrices;
-import io.spillway.policy.price.Place;
+import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tier.audit.AuditSettings;
@@ -93,7 +93,7 @@ class PlanBillAndRunTest {
     private Instant now = FROM.toInstant();
     private List<InvoicingTarget> targets;
     private TestNode node;
-    private Terms prices;
+    private BillingTerms prices;
     private boolean everBraked;
 
     static LongStream seeds() {
@@ -116,7 +116,7 @@ class PlanBillAndRunTest {
         PolicyVersion policy = inCents(Policies.version(1, text).policy());
         node.room(POOL, POOL / 10);
         Bill bill = PolicyBill.of(node.directory().candidates(), policy, terms(policy, END))
-                .make(new PolicyBill.Course() {
+                .calculate(new PolicyBill.ProgressListener() {
                 });
         var softly = new SoftAssertions();
         Map<String, Long> done = live(node.inForce(policy), softly);
@@ -150,7 +150,7 @@ class PlanBillAndRunTest {
     private static PolicyVersion inCents(Policy policy) {
         var budget = new Budget(policy.budget().limits().stream().map(limit -> limit.currency().isEmpty()
                 ? limit
-                : new Budget.Limit(limit.period(), limit.most() / 100, limit.currency(), limit.written())).toList(),
+                : new Budget.Limit(limit.period(), limit.max() / 100, limit.currency(), limit.written())).toList(),
                 policy.budget().zone());
         return new PolicyVersion(
                 new Policy(policy.name(), policy.applies(), policy.replicate(), policy.strict(), policy.run(),
@@ -181,32 +181,32 @@ class PlanBillAndRunTest {
                 .withPacks(new PackLimits(RandomEstate.PACK, 100, TestNode.DEAD))
                 .withAudit(AUDITS).withKeys(keys).withMetachunks(4 * RandomEstate.PACK));
         node.moveSequentially();
-        node.haveSites((site, _, versions, _) -> new SiteCopies.Answer.Looked(site,
-                Collections.nCopies(versions.size(), SiteCopies.Copy.WHOLE), 0));
+        node.haveSites((site, _, versions, _) -> new SiteReplicaVerifier.Answer.Checked(site,
+                Collections.nCopies(versions.size(), SiteReplicaVerifier.Copy.WHOLE), 0));
         estate.write(node);
         clock.advance(PAUSE);
         Tariff tariff = tariff(list.storageClass());
         List<Tariff> others = List.of(tariff("STANDARD"));
-        prices = new Terms(now, PairPrices.with(Map.of("cold", tariff, "deep", tariff)), Map.of(), Optional.empty(),
+        prices = new BillingTerms(now, PairPrices.addPairs(Map.of("cold", tariff, "deep", tariff)), Map.of(), Optional.empty(),
                 Map.of("cold", others, "deep", others),
-                0, new Terms.Growth.None(), Optional.of(END),
+                0, new BillingTerms.Growth.None(), Optional.of(END),
                 new RemoteLayout(RandomEstate.PACK, 100, Long.MAX_VALUE, 1), 0);
         node.knowPrices(target -> new MovePrice(prices.targets().get(target), prices.layout()));
-        node.engine().auditor().tellFindings();
-        node.engine().auditor().look();
+        node.engine().auditor().reportFindings();
+        node.engine().auditor().runDueAudits();
         targets.forEach(InvoicingTarget::beginInvoice);
     }
 
     private static Tariff tariff(String storageClass) {
-        return PriceBooks.ours().find(new Place("aws", "us-east-1", storageClass)).orElseThrow();
+        return PriceBooks.builtIn().find(new TariffId("aws", "us-east-1", storageClass)).orElseThrow();
     }
 
-    private Terms terms(PolicyVersion policy, Instant until) throws ObjectStoreException {
-        return new Terms(now, prices.targets(), Map.of(), Optional.empty(), prices.alternatives(), 0, prices.growth(),
+    private BillingTerms terms(PolicyVersion policy, Instant until) throws ObjectStoreException {
+        return new BillingTerms(now, prices.targets(), Map.of(), Optional.empty(), prices.alternatives(), 0, prices.growth(),
                 Optional.of(until), prices.layout(), 0)
-                .under(new Conditions(Optional.of(node.engine().pressed(policy, now, _ -> {})),
+                .withConditions(new Conditions(Optional.of(node.engine().previewUnderPressure(policy, now, _ -> {})),
                         node.engine().spending().spent(policy.policy(), now), Conditions.IDEAL.links(),
-                        Optional.of(new Conditions.Upkeep(TestNode.RELEASE_GRACE, Expiry.KEPT, TestNode.GARBAGE_GRACE,
+                        Optional.of(new Conditions.Upkeep(TestNode.RELEASE_GRACE, Expiry.UNDELETE_PERIOD, TestNode.GARBAGE_GRACE,
                                 TestNode.DEAD,
                                 DAY.multipliedBy(BACKUP_DAYS), DAY, AUDITS.every(), AUDITS.requests(), AUDITS.bytes(),
                                 8 << 10, Optional.empty(), DAY))));
@@ -217,7 +217,7 @@ class PlanBillAndRunTest {
         Policy policy = version.policy();
         Map<String, Long> done = new TreeMap<>();
         Set<IntentId> arrived = new HashSet<>();
-        node.engine().protector().roundNow();
+        node.engine().protector().runRoundsNow();
         for (int day = 0; now.isBefore(END); day++) {
             Instant morning = now;
             if (policy.run().next(now.minusSeconds(1)).equals(now)) {
@@ -227,11 +227,11 @@ class PlanBillAndRunTest {
             if (day > 0 && day % BACKUP_DAYS == 0) {
                 policy.targets().forEach(target -> node.engine().backUp(target, _ -> {}));
             }
-            node.engine().lookAtTargets();
+            node.engine().checkTargets();
             node.engine().checkBackups();
-            node.engine().auditor().look();
+            node.engine().auditor().runDueAudits();
             Instant opens = morning.plusSeconds(
-                    Duration.between(morning, policy.window().opens(morning)).toSeconds() % DAY.toSeconds());
+                    Duration.between(morning, policy.window().nextOpenTime(morning)).toSeconds() % DAY.toSeconds());
             for (Instant instant : new TreeSet<>(List.of(morning, opens, opens.plus(TestNode.RELEASE_GRACE)))) {
                 advanceTo(instant);
                 work();
@@ -245,7 +245,7 @@ class PlanBillAndRunTest {
             }
             // Protection does not wait for a run to copy what a hold has let go.
             advanceTo(morning.plus(DAY).minus(Duration.ofMinutes(5)));
-            node.engine().protector().roundNow();
+            node.engine().protector().runRoundsNow();
             advanceTo(morning.plus(DAY));
         }
         return done;
@@ -257,7 +257,7 @@ class PlanBillAndRunTest {
             clock.advance(STEP);
             assertThat(node.settle(clock.instant())).isTrue();
             node.engine().collect();
-            node.engine().protector().roundNow();
+            node.engine().protector().runRoundsNow();
         }
     }
 
@@ -273,19 +273,19 @@ class PlanBillAndRunTest {
             throws Exception {
         Instant begun = clock.instant();
         clock.advance(STEP);
-        var plan = new PolicyPlan(node.directory().candidates(), node.directory().transitions(), node.engine().copies(),
+        var plan = new PolicyPlan(node.directory().candidates(), node.directory().transitions(), node.engine().siteReplicas(),
                 Optional.of(version),
                 Optional.of(version), now, new NextRun(() -> terms(version, now.plus(DAY))));
-        PolicyPlan.Found found = plan.find(_ -> {}, () -> true);
+        PolicyPlan.PlanResult found = plan.evaluate(_ -> {}, () -> true);
         List<String> named = dueNow(plan);
         Map<String, Candidate> before = objects();
         var report = node.engine().run(new RunRequest(version, now, RunRequest.Reach.CHANGED));
         List<ContainerName> braked = new ArrayList<>();
         for (ContainerEntry bucket : node.directory().candidates().containers(Optional.empty(), 10)) {
-            node.directory().expiry().expired(bucket.ref(), "", Optional.empty(), 500).stream()
+            node.directory().expiry().listExpired(bucket.ref(), "", Optional.empty(), 500).stream()
                     .filter(gone -> gone.bytes() > 0 && gone.at().isAfter(begun))
                     .forEach(gone -> done.merge(gone.rule(), gone.bytes(), Long::sum));
-            node.directory().expiry().allow(bucket.ref(), Duration.ofHours(1)).forEach(_ -> braked.add(bucket.name()));
+            node.directory().expiry().releaseBrake(bucket.ref(), Duration.ofHours(1)).forEach(_ -> braked.add(bucket.name()));
         }
         if (!braked.isEmpty()) {
             everBraked = true;
@@ -299,7 +299,7 @@ class PlanBillAndRunTest {
                         || !after.get(key).storagePolicy().equals(before.get(key).storagePolicy())))
                 .as("objects of the run at %s", now).containsExactlyInAnyOrderElementsOf(named);
         if (!released) {
-            softly.assertThat(found.braked().stream().map(PolicyPlan.Braked::bucket)).as("braked at %s", now)
+            softly.assertThat(found.braked().stream().map(PolicyPlan.BrakedBucket::bucket)).as("braked at %s", now)
                     .containsExactlyInAnyOrderElementsOf(braked);
         }
         for (var rule : report.rules()) {
@@ -340,7 +340,7 @@ class PlanBillAndRunTest {
     private List<Intent> intents() throws ObjectStoreException {
         List<Intent> intents = new ArrayList<>();
         for (ContainerEntry bucket : node.directory().candidates().containers(Optional.empty(), 10)) {
-            intents.addAll(node.directory().transitions().all(bucket.ref(), Optional.empty(), 500));
+            intents.addAll(node.directory().transitions().listIntents(bucket.ref(), Optional.empty(), 500));
         }
         return intents;
     }

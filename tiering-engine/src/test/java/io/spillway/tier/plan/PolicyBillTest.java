@@ -16,11 +16,11 @@ import io.spillway.cluster.api.object.Tags;
 import io.spillway.policy.Policy;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.RemoteLayout;
-import io.spillway.policy.bill.Terms;
-import io.spillway.policy.bill.Terms.Growth;
+import io.spillway.policy.bill.BillingTerms;
+import io.spillway.policy.bill.BillingTerms.Growth;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
-import io.spillway.policy.price.Place;
+import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.tier.node.BytesSource;
 import io.spillway.tier.node.TestNode;
@@ -68,16 +68,16 @@ class PolicyBillTest {
                 applies: { containers: ["*"] }
                 rules: [{ name: films, when: '%s', then: { tier: cold } }]
                 """.formatted(when))).policy();
-        var terms = new Terms(node.clock().instant(),
-                Map.of("cold", PriceBooks.ours().find(new Place("aws", "us-east-1", "STANDARD")).orElseThrow()),
+        var terms = new BillingTerms(node.clock().instant(),
+                Map.of("cold", PriceBooks.builtIn().find(new TariffId("aws", "us-east-1", "STANDARD")).orElseThrow()),
                 Map.of(), Optional.empty(), Map.of(), 0, new Growth.None(), Optional.empty(),
-                RemoteLayout.single(1 << 30, 1 << 20), 0);
+                RemoteLayout.unpacked(1 << 30, 1 << 20), 0);
         return new PolicyBill(node.directory().candidates(), _ -> true, policy, terms);
     }
 
     @Test
     void everyObjectIsCountedOnce() throws Exception {
-        Bill bill = bill().make(new PolicyBill.Course() {
+        Bill bill = bill().calculate(new PolicyBill.ProgressListener() {
         });
 
         assertThat(bill.objects()).isEqualTo(OBJECTS);
@@ -94,9 +94,9 @@ class PolicyBillTest {
                         Optional.empty(), WriteCondition.ALWAYS),
                 new BytesSource(new byte[7]));
         node.put("later", new byte[8]);
-        node.cluster().store().tag(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey("later")), apollo);
+        node.cluster().store().setTags(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey("later")), apollo);
 
-        Bill bill = bill("tag(\"project\") == \"apollo\"").make(new PolicyBill.Course() {
+        Bill bill = bill("tag(\"project\") == \"apollo\"").calculate(new PolicyBill.ProgressListener() {
         });
 
         assertThat(bill.total().objects()).isEqualTo(2);

@@ -10,7 +10,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.job.JobAction;
 import io.spillway.cluster.api.job.JobContract;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.tier.protect.Rollback;
@@ -86,13 +86,13 @@ class AttackRecoveryTest extends ProtectedScenario {
         write("k", 3, 1);
         Instant good = moment();
         write("k", 3, 2);
-        KeptTexts rows = node.directory().texts();
+        StateStore rows = node.directory().stateStore();
         Map<String, String> checkpoints = new HashMap<>();
         String id = rollBack(good, "", () -> {
-            checkpoints.putAll(rows.all("rollback/"));
+            checkpoints.putAll(rows.list("rollback/"));
             return null;
         }).id();
-        rows.keep("rollback/" + id, checkpoints.get("rollback/" + id));
+        rows.save("rollback/" + id, checkpoints.get("rollback/" + id));
 
         try (RollbackJobs successor = rollbacks()) {
             successor.start();
@@ -117,7 +117,7 @@ class AttackRecoveryTest extends ProtectedScenario {
         node.room(1000, 20);
         node.workUntil(() -> {
             round();
-            return !node.cluster().localChunks().holds(bucket, old);
+            return !node.cluster().localChunks().isIntact(bucket, old);
         });
         rollBack(good);
         assertThat(node.read("k")).isEqualTo(bytes(1, LARGE));

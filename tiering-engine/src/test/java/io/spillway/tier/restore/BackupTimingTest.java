@@ -15,7 +15,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.PutRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.tier.node.BytesSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,7 +76,7 @@ class BackupTimingTest extends ProtectedScenario {
         clock.set(YEAR.negated());
     }
 
-    private Rebuilt.Container restore() throws Exception {
+    private RebuildResult.Container restore() throws Exception {
         node.close();
         RestoreReport report = LostNode.of(folder, clock).restore();
         node = open();

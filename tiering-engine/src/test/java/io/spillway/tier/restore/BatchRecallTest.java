@@ -132,7 +132,7 @@ class BatchRecallTest extends RestoreScenario {
             assertThat(node.directory().transitions().latest(node.bucket().ref(), node.candidate(key).generation())
                     .flatMap(RecallWriter::failure)).isPresent();
         }
-        node.workUntil(() -> node.engine().alarmBook().versions().size() == 2);
+        node.workUntil(() -> node.engine().alarmBook().versionsWithAlarms().size() == 2);
         assertThat(node.engine().alarms()).anyMatch(alarm -> alarm.message().contains("cannot be recalled"));
         assertThat(node.engine().readability().findLost(node.bucket(), List.of(node.stat("k1"), node.stat("k2"))))
                 .containsExactly(node.stat("k1").version());
@@ -152,7 +152,7 @@ class BatchRecallTest extends RestoreScenario {
     @Test
     void aRestoreWithinTheGarbageGraceReadsThePackAgain() throws Exception {
         finishRecalls();
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         node.close();
 
         assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isZero();

@@ -11,14 +11,14 @@ import java.util.function.BooleanSupplier;
 
 import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport;
 import io.spillway.cluster.api.transition.Intent;
-import io.spillway.cluster.api.transition.SiteCopies;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier;
 import io.spillway.policy.Policy.PolicyVersion;
-import io.spillway.policy.bill.Terms;
+import io.spillway.policy.bill.BillingTerms;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.plan.NextRun;
 import io.spillway.tier.plan.PolicyPlan;
 import io.spillway.tier.recall.RecallRequests;
-import io.spillway.tier.run.RunCourse;
+import io.spillway.tier.run.RunControl;
 import io.spillway.tier.run.RunRequest;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +35,7 @@ class CopiesAndMovesTest extends ProtectedScenario {
         node.put("k", bytes(1, LARGE));
         assertThat(node.directory().transitions().plan(bucket,
                 new Intent.Cause.ByRequest(Intent.Cause.ByRequest.PROTECT, now()),
-                Intent.Movement.Tier.copy("cold", node.cloud().identity().fingerprint(),
+                Intent.Movement.Tier.protectionCopy("cold", node.cloud().identity().fingerprint(),
                         TestNode.Setup.plain().storageClass()),
                 Map.of(new Intent.IntentId("1".repeat(32)), node.candidate("k").generation()))).hasSize(1);
     }
@@ -43,9 +43,9 @@ class CopiesAndMovesTest extends ProtectedScenario {
     private RunReport runDuringCopy(PolicyVersion policy, BooleanSupplier whileItWaits) throws Exception {
         beginCopy();
         var asked = new AtomicInteger();
-        return node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.CHANGED), new RunCourse() {
+        return node.engine().run(new RunRequest(policy, now(), RunRequest.Reach.CHANGED), new RunControl() {
             @Override
-            public boolean goesOn() {
+            public boolean shouldContinue() {
                 return asked.incrementAndGet() <= QUESTIONS_BEFORE_PLANNING || whileItWaits.getAsBoolean();
             }
         });
@@ -84,11 +84,11 @@ class CopiesAndMovesTest extends ProtectedScenario {
         Optional<PolicyVersion> policy = Optional.of(protect(BOTH, ALL));
         beginCopy();
 
-        var plan = new PolicyPlan(node.directory().candidates(), node.directory().transitions(), SiteCopies.NONE,
+        var plan = new PolicyPlan(node.directory().candidates(), node.directory().transitions(), SiteReplicaVerifier.NONE,
                 policy,
-                policy, now(), new NextRun(() -> Terms.unpriced(now())));
+                policy, now(), new NextRun(() -> BillingTerms.unpriced(now())));
 
-        assertThat(plan.find(_ -> {}, () -> true).examples()).singleElement().matches(k -> k.moves().isPresent());
+        assertThat(plan.evaluate(_ -> {}, () -> true).examples()).singleElement().matches(k -> k.moves().isPresent());
     }
 
     @Test
@@ -100,7 +100,7 @@ class CopiesAndMovesTest extends ProtectedScenario {
                 .isEqualTo(RecallRequests.Answer.LOCAL);
 
         assertThat(node.settle(now())).isTrue();
-        assertThat(node.candidate("k").hasCopy()).isTrue();
+        assertThat(node.candidate("k").hasProtectionCopy()).isTrue();
     }
 
     @Test

@@ -22,7 +22,7 @@ class CorruptReadTest extends ProtectedScenario {
         node.put("k", bytes(1, SMALL));
         tier(node);
         assertThat(node.settle(monthAhead())).isTrue();
-        node.engine().auditor().tellFindings();
+        node.engine().auditor().reportFindings();
         Path pack = files("target", ".pack.object").getFirst();
         byte[] intact = Files.readAllBytes(pack);
         damage(pack);
@@ -37,19 +37,19 @@ class CorruptReadTest extends ProtectedScenario {
         for (int start = 0; start < 3; start++) {
             node.engine().checkBackups();
             if (start > 0) {
-                node.engine().auditor().tellFindings();
+                node.engine().auditor().reportFindings();
             }
             assertThat(node.engine().alarms()).map(Alarm::subject).contains(ALARM);
             assertThat(node.engine().readability().findLost(node.bucket(), List.of(node.stat("k")))).hasSize(1);
             if (start == 1) {
-                node.engine().auditor().look();
+                node.engine().auditor().runDueAudits();
             }
             node.close();
             node = open();
         }
         Files.write(pack, intact);
-        var _ = node.engine().auditor().ask("cold");
-        node.engine().auditor().look();
+        var _ = node.engine().auditor().requestAudit("cold");
+        node.engine().auditor().runDueAudits();
         assertThat(node.engine().alarms()).isEmpty();
         assertThat(node.engine().readability().findLost(node.bucket(), List.of(node.stat("k")))).isEmpty();
     }

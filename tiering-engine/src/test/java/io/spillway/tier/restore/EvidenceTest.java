@@ -20,7 +20,7 @@ import io.spillway.cluster.api.object.ArchivedObjects.Speed;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.audit.AuditReport;
-import io.spillway.tier.evidence.Claims;
+import io.spillway.tier.evidence.RecoveryClaims;
 import io.spillway.tier.evidence.LostVersions;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.protect.Rollback;
@@ -57,12 +57,12 @@ class EvidenceTest extends ProtectedScenario {
     }
 
     private AuditReport audit() throws Exception {
-        var _ = node.engine().auditor().ask("cold").orElseThrow();
-        node.engine().auditor().look();
+        var _ = node.engine().auditor().requestAudit("cold").orElseThrow();
+        node.engine().auditor().runDueAudits();
         return node.engine().auditor().reports().getFirst();
     }
 
-    private Claims.Claim claim() {
+    private RecoveryClaims.Claim claim() {
         return assertDoesNotThrow(() -> node.engine().claims().of(node.bucket()));
     }
 
@@ -162,7 +162,7 @@ class EvidenceTest extends ProtectedScenario {
         node.engine().checkBackups();
         assertThat(claim().recoveryPoint()).isEmpty();
 
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
         assertThat(claim().withdrawn()).isEmpty();
         assertThat(claim().lostKeys()).containsExactly("raw-2026/k");
     }
@@ -245,7 +245,7 @@ class EvidenceTest extends ProtectedScenario {
         assertThat(claim().withdrawn().orElseThrow()).contains("for more than 2 hours");
 
         node.engine().checkBackups();
-        node.engine().auditor().look();
+        node.engine().auditor().runDueAudits();
 
         assertThat(claim().recoveryPoint()).contains(Instant.MAX);
         assertRestores();

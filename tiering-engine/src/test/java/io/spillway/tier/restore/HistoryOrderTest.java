@@ -74,7 +74,7 @@ class HistoryOrderTest extends ProtectedScenario {
         try (RollbackJobs jobs = rollbacks()) {
             assertThat(jobs.clockWarning(job.selection()).orElseThrow()).contains("clock was wrong", "ambiguous");
         }
-        assertThat(history().uncertainty(bucket, now().plus(ahead))).isEmpty();
+        assertThat(history().findUncertainPeriod(bucket, now().plus(ahead))).isEmpty();
         assertThat(contents()).isEqualTo(second);
         rollBack(early);
         assertThat(contents()).isEqualTo(first);
@@ -89,7 +89,7 @@ class HistoryOrderTest extends ProtectedScenario {
         Instant noted = moment();
         node.put("k", bytes(2, 10));
 
-        assertThat(history().uncertainty(bucket, noted)).isPresent();
+        assertThat(history().findUncertainPeriod(bucket, noted)).isPresent();
     }
 
     @Test

@@ -52,7 +52,7 @@ class IncrementalBackupTest extends RestoreScenario {
 
     private static List<StoredBackups.Entry> chain(TestNode node) throws Exception {
         String key = backups(node.cloud()).getFirst();
-        StoredBackups stored = StoredBackups.in(node.cloud(), key.substring(0, key.lastIndexOf('/') + 1));
+        StoredBackups stored = StoredBackups.list(node.cloud(), key.substring(0, key.lastIndexOf('/') + 1));
         return stored.chain(stored.all().getFirst().name());
     }
 
@@ -133,7 +133,7 @@ class IncrementalBackupTest extends RestoreScenario {
                             new Graces(TestNode.GARBAGE_GRACE), new DirectoryRebuilder.Secrets.Dropped()), clock);
             RestoreReport report = rehearsal
                     ? restore.rehearse(rebuild, _ -> {})
-                    : restore.readOnly(Instant.MAX, rebuild, _ -> {});
+                    : restore.restoreReadOnly(Instant.MAX, rebuild, _ -> {});
 
             assertThat(backups(node.cloud())).doesNotContain(listed);
             assertThat(report.unusable()).isEmpty();

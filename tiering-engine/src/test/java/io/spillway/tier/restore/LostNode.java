@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.owner.TargetOwnership;
 import io.spillway.cluster.api.name.VolumeId;
-import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener.LostObject;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder;
@@ -92,7 +92,7 @@ final class LostNode {
                 new Restore.Source(target, TargetOwnership.of(cloud), Restore.PlainBackups.TRUSTED, false),
                 Map::of, folder.resolve("scratch"),
                 clock, (_, _) -> {});
-        return asOf.isPresent() ? restore.readOnly(asOf.get(), rebuild, lost::add) : restore.run(rebuild, lost::add);
+        return asOf.isPresent() ? restore.restoreReadOnly(asOf.get(), rebuild, lost::add) : restore.run(rebuild, lost::add);
     }
 
     /** What the last restore could not bring the bytes of. */
@@ -106,8 +106,8 @@ final class LostNode {
                 && report.reach().emptied().isEmpty()
                 && report.unusable().isEmpty()
                 && report.notBrought().isEmpty() && report.others().isEmpty()
-                && report.rebuilt().dropped().equals(Rebuilt.Dropped.NOTHING) && report.rebuilt().totals().lost() == 0
+                && report.rebuilt().dropped().equals(RebuildResult.Dropped.NOTHING) && report.rebuilt().totals().lost() == 0
                 && report.rebuilt().totals().abortedUploads() == 0
-                && report.rebuilt().findings().stream().allMatch(Rebuilt.Finding.Removed.class::isInstance);
+                && report.rebuilt().findings().stream().allMatch(RebuildResult.Finding.Removed.class::isInstance);
     }
 }

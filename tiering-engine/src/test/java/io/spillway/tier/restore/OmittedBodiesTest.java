@@ -51,7 +51,7 @@ class OmittedBodiesTest extends ProtectedScenario {
         node.put(KEY, BODY);
         node.put("chunk", bytes(2, SMALL));
         backUp("cold");
-        sentInline = node.cluster().directory().stream().lend(bucket, new ObjectKey(KEY), VersionId.NULL).orElseThrow();
+        sentInline = node.cluster().directory().stream().readSlot(bucket, new ObjectKey(KEY), VersionId.NULL).orElseThrow();
         beforeMove = moment();
         clock.advance(Duration.ofDays(1));
         tier(node);
@@ -147,7 +147,7 @@ class OmittedBodiesTest extends ProtectedScenario {
         DirectoryStream stream = node.cluster().directory().stream();
         Section.Standing at = stream.stopWriting(bucket);
         if (released) {
-            stream.take(bucket, new Section(at.epochs(), at.position(), at.position() + 1, now(), Optional.empty(),
+            stream.applySection(bucket, new Section(at.epochs(), at.position(), at.position() + 1, now(), Optional.empty(),
                     Optional.empty(), List.of(sentInline), Optional.empty(), Optional.empty(), Optional.empty()),
                     List.of());
         }
@@ -180,8 +180,8 @@ class OmittedBodiesTest extends ProtectedScenario {
         deletePacks("target");
         restore();
 
-        var _ = node.engine().auditor().ask("cold");
-        node.engine().auditor().look();
+        var _ = node.engine().auditor().requestAudit("cold");
+        node.engine().auditor().runDueAudits();
 
         assertThat(node.engine().alarms()).anyMatch(alarm -> alarm.subject().equals("objects missing in target cold"));
         for (String key : List.of(KEY, "chunk")) {
@@ -201,6 +201,6 @@ class OmittedBodiesTest extends ProtectedScenario {
         }
         backUp("cold");
 
-        assertThat(node.directory().backups().copyBytes(bucket)).isGreaterThan(2230L * 8192);
+        assertThat(node.directory().backups().estimateBackupBytes(bucket)).isGreaterThan(2230L * 8192);
     }
 }

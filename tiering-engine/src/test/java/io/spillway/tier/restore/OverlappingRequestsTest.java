@@ -16,7 +16,7 @@ import io.spillway.cloud.api.ForwardingCloudStore;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.line.Line;
-import io.spillway.line.Window;
+import io.spillway.line.ReadAheadWindow;
 import io.spillway.tier.backup.BackupKeys;
 import io.spillway.tier.backup.BackupReport;
 import io.spillway.tier.fault.Failpoints;
@@ -132,7 +132,7 @@ class OverlappingRequestsTest extends RestoreScenario {
     @Test
     void aRestoreFetchesBucketsTogetherAndEachOnce() throws Exception {
         try (TestNode node = openFar(BUCKETS)) {
-            assertThat(backUp(node).complete()).isTrue();
+            assertThat(backUp(node).isComplete()).isTrue();
         }
         // More than there are buckets, so a stat and its download must overlap too.
         var requests = new Meeting(BUCKETS + 1);
@@ -160,7 +160,7 @@ class OverlappingRequestsTest extends RestoreScenario {
             for (int i = 0; i < 550; i++) {
                 node.put("k" + i, bytes(i, 8000));
             }
-            assertThat(backUp(node).bytes()).isGreaterThan(Window.MAX_RANGE);
+            assertThat(backUp(node).bytes()).isGreaterThan(ReadAheadWindow.MAX_RANGE);
         }
         faults.onOpen((store, ref, range) -> {
             if (range instanceof ReadRange.Part(long offset, long _) && offset > 0) {

@@ -33,6 +33,6 @@ class ProtectedInlineTest extends ProtectedScenario {
         assertThat(LostNode.withVolume(folder, clock).restore().unusable()).isEmpty();
 
         node = open();
-        assertThat(node.cluster().localChunks().holds(bucket, node.candidate(key).generation())).isTrue();
+        assertThat(node.cluster().localChunks().isIntact(bucket, node.candidate(key).generation())).isTrue();
     }
 }

@@ -101,7 +101,7 @@ abstract class ProtectedScenario extends RestoreScenario {
     }
 
     void round() throws Exception {
-        node.engine().protector().roundNow();
+        node.engine().protector().runRoundsNow();
     }
 
     History history() {
@@ -122,8 +122,8 @@ abstract class ProtectedScenario extends RestoreScenario {
 
     RollbackJobs rollbacks() {
         return new RollbackJobs(history(), node.directory().candidates(), node.engine().readability(),
-                node.cluster().rewrites()::copyOnTop, node.engine().protector().copies(), node.directory().levels(),
-                new JobRunner.Host(node.directory().texts(), () -> true, clock), new Random());
+                node.cluster().rewrites()::copyAsCurrent, node.engine().protector().copyJobs(), node.directory().levels(),
+                new JobRunner.Host(node.directory().stateStore(), () -> true, clock), new Random());
     }
 
     Rollback rollBack(Instant to) throws Exception {
@@ -135,7 +135,7 @@ abstract class ProtectedScenario extends RestoreScenario {
         try (RollbackJobs jobs = rollbacks()) {
             jobs.start();
             String id = jobs.plan(new Rollback.Selection(bucket, TestNode.BUCKET, to, prefix, false,
-                    jobs.deleted(TestNode.BUCKET, to).isPresent())).id();
+                    jobs.findDeletedBucket(TestNode.BUCKET, to).isPresent())).id();
             assertThat(await(jobs, id).state()).isEqualTo(JobState.READY);
             afterPlan.call();
             clock.advance(Duration.ofSeconds(1));

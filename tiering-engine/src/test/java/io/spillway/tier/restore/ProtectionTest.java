@@ -16,7 +16,7 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.history.History;
 import io.spillway.cluster.api.job.JobContract;
 import io.spillway.cluster.api.name.ObjectKey;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.evidence.LostVersions;
@@ -69,7 +69,7 @@ class ProtectionTest extends ProtectedScenario {
         assertThat(recoveryPoint().orElseThrow()).isBefore(now());
         round();
         isCurrent();
-        assertThat(node.candidate("old").hasCopy()).isTrue();
+        assertThat(node.candidate("old").hasProtectionCopy()).isTrue();
         assertThat(openIntents(node)).isEmpty();
         Map<String, String> before = contents();
 
@@ -77,15 +77,15 @@ class ProtectionTest extends ProtectedScenario {
         assertThat(contents()).isEqualTo(before);
 
         node.engine().start();
-        CopyJobs jobs = node.engine().protector().copies();
-        jobs.look();
+        CopyJobs jobs = node.engine().protector().copyJobs();
+        jobs.startNeededJobs();
         JobContract.await(() -> jobs.list().getFirst().state().isOver());
         assertThat(jobs.list().getFirst().failed()).isZero();
         faults.onOpen((_, _, _) -> {
             throw new CloudException.Unavailable("nothing has to be read there", Duration.ZERO);
         });
         assertThat(contents()).isEqualTo(before);
-        assertThat(node.candidate("old").hasCopy()).isTrue();
+        assertThat(node.candidate("old").hasProtectionCopy()).isTrue();
     }
 
     @Test
@@ -95,8 +95,8 @@ class ProtectionTest extends ProtectedScenario {
         round();
         var _ = burnAndRestore(BOTH);
         Files.delete(files("target", ".pack.object").getFirst());
-        var _ = node.engine().auditor().ask("cold").orElseThrow();
-        node.engine().auditor().look();
+        var _ = node.engine().auditor().requestAudit("cold").orElseThrow();
+        node.engine().auditor().runDueAudits();
         assertThat(new LostVersions(node.engine().readability()).page(Optional.empty()).versions())
                 .extracting(lost -> lost.version().key().value())
                 .containsExactly("k");
@@ -113,25 +113,25 @@ class ProtectionTest extends ProtectedScenario {
         assertThat(history().totals(bucket)).extracting(History.Totals::kept, History.Totals::local)
                 .containsExactly(new History.Amount(1, SMALL), new History.Amount(0, 0));
         node.engine().start();
-        CopyJobs jobs = node.engine().protector().copies();
-        jobs.look();
+        CopyJobs jobs = node.engine().protector().copyJobs();
+        jobs.startNeededJobs();
         JobContract.await(() -> jobs.list().getFirst().state().isOver());
 
         rollBack(good);
         JobContract.await(() -> jobs.list().getFirst().state().isOver());
-        assertThat(node.cluster().localChunks().holds(bucket, node.candidate("k").generation())).isTrue();
+        assertThat(node.cluster().localChunks().isIntact(bucket, node.candidate("k").generation())).isTrue();
     }
 
     @Test
     void muchDataIsUploadedBeforeItsRound() throws Exception {
         protect(BOTH);
         node.put("first", bytes(1, SMALL));
-        node.engine().protector().look();
+        node.engine().protector().startDueRounds();
         JobContract.await(() -> assertDoesNotThrow(this::recoveryPoint).equals(Optional.of(Instant.MAX)));
 
         node.put("large", new byte[64 << 20]);
-        node.engine().protector().look();
-        JobContract.await(() -> assertDoesNotThrow(() -> node.candidate("large")).hasCopy());
+        node.engine().protector().startDueRounds();
+        JobContract.await(() -> assertDoesNotThrow(() -> node.candidate("large")).hasProtectionCopy());
         assertThat(recoveryPoint().orElseThrow()).as("no backup knows it yet").isBefore(now());
     }
 
@@ -165,7 +165,7 @@ class ProtectionTest extends ProtectedScenario {
 
         assertThat(burnAndRestore(line).lost()).extracting(lost -> lost.key().value()).contains("k", "new");
         assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
-        assertThat(report.rebuilt().containers().getFirst().protection()).contains(new Rebuilt.Protected(published, 1));
+        assertThat(report.rebuilt().containers().getFirst().protection()).contains(new RebuildResult.Protected(published, 1));
         assertThat(node.list()).as("a lost object stays listed").contains("new");
         isCurrent();
         assertThat(rollBack(good.plusSeconds(3600)).done().count(History.Action.GONE)).isOne();
@@ -206,7 +206,7 @@ class ProtectionTest extends ProtectedScenario {
         history().configure(bucket, Duration.ofDays(7), Optional.of("cold"));
         var _ = moment();
         node.rename("old", "renamed");
-        node.directory().queue().seed(bucket);
+        node.directory().queue().queueExistingVersions(bucket);
         assertThat(history().state(bucket).progress().oldest()).contains(Instant.EPOCH);
 
         protect(BOTH, HELD);
@@ -215,7 +215,7 @@ class ProtectionTest extends ProtectedScenario {
         isCurrent();
         refuseBackups();
         protect(BOTH);
-        assertThat(node.candidate("held").hasCopy()).isTrue();
+        assertThat(node.candidate("held").hasProtectionCopy()).isTrue();
         assertThat(recoveryPoint()).as("no backup knows its copy").isEmpty();
     }
 
@@ -228,10 +228,10 @@ class ProtectionTest extends ProtectedScenario {
         refuseBackups();
         clock.advance(Duration.ofHours(3));
         round();
-        assertThat(node.candidate("k").hasCopy()).isTrue();
+        assertThat(node.candidate("k").hasProtectionCopy()).isTrue();
         assertThat(recoveryPoint().orElseThrow()).isBefore(written);
         assertThat(node.engine().alarms())
-                .anyMatch(alarm -> alarm.subject().equals(ProtectionAlarms.behind(TestNode.BUCKET))
+                .anyMatch(alarm -> alarm.subject().equals(ProtectionAlarms.lagSubject(TestNode.BUCKET))
                         && alarm.message().contains("no backups here"));
 
         faults.none();
@@ -256,7 +256,7 @@ class ProtectionTest extends ProtectedScenario {
 
         var _ = node.engine().recall(bucket, new ObjectKey("large"), "after its release");
         assertThat(node.settle(now())).isTrue();
-        assertThat(List.of(node.candidate("small"), node.candidate("large"))).allMatch(Candidate::hasCopy);
+        assertThat(List.of(node.candidate("small"), node.candidate("large"))).allMatch(Candidate::hasProtectionCopy);
         round();
         clock.advance(Duration.ofDays(10));
         var _ = node.engine().collect();
@@ -289,24 +289,24 @@ class ProtectionTest extends ProtectedScenario {
         assertThat(history().totals(bucket).held()).isEqualTo(new History.Amount(1, SMALL));
 
         protect(BOTH);
-        assertThat(node.candidate("held").hasCopy()).isTrue();
+        assertThat(node.candidate("held").hasProtectionCopy()).isTrue();
         assertThat(history().totals(bucket).held().versions()).isZero();
     }
 
     @Test
     void aDamagedChunkIsServedAndRepairedFromTheTarget() throws Exception {
         protect(BOTH);
-        node.cluster().verification().refetchBy(node.engine().protector().copies()::refetch);
+        node.cluster().verification().setRefetch(node.engine().protector().copyJobs()::refetch);
         node.put("k", bytes(1, SMALL));
         round();
         damage(files("volume", "").stream().max(Comparator.comparingLong(file -> file.toFile().length()))
                 .orElseThrow());
         assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
 
-        node.cluster().verification().lookAtDoubts();
+        node.cluster().verification().verifySuspects();
         assertThat(node.settle(now())).isTrue();
-        assertThat(node.cluster().localChunks().holds(bucket, node.candidate("k").generation())).isTrue();
-        assertThat(node.candidate("k").hasCopy()).isTrue();
+        assertThat(node.cluster().localChunks().isIntact(bucket, node.candidate("k").generation())).isTrue();
+        assertThat(node.candidate("k").hasProtectionCopy()).isTrue();
     }
 
     @Test
@@ -315,8 +315,8 @@ class ProtectionTest extends ProtectedScenario {
         node.put("k", bytes(1, SMALL));
         round();
         Files.delete(files("target", ".pack.object").getFirst());
-        var _ = node.engine().auditor().ask("cold").orElseThrow();
-        node.engine().auditor().look();
+        var _ = node.engine().auditor().requestAudit("cold").orElseThrow();
+        node.engine().auditor().runDueAudits();
         assertThat(recoveryPoint()).isEmpty();
 
         round();
@@ -359,7 +359,7 @@ class ProtectionTest extends ProtectedScenario {
         node.emptyInto("deep");
         assertThat(node.engine().evacuate()).isTrue();
         assertThat(node.settle(monthAhead())).isTrue();
-        assertThat(node.candidate("k")).matches(Candidate::hasCopy).extracting(Candidate::target)
+        assertThat(node.candidate("k")).matches(Candidate::hasProtectionCopy).extracting(Candidate::target)
                 .isEqualTo(Optional.of("deep"));
     }
 
@@ -369,13 +369,13 @@ class ProtectionTest extends ProtectedScenario {
         node.put("k", bytes(1, SMALL));
         round();
         protect(HISTORY);
-        CopyJobs jobs = node.engine().protector().copies();
+        CopyJobs jobs = node.engine().protector().copyJobs();
         jobs.start();
-        jobs.look();
+        jobs.startNeededJobs();
         assertThat(jobs.list()).isEmpty();
 
         clock.advance(Duration.ofHours(25));
-        jobs.look();
+        jobs.startNeededJobs();
         JobContract.await(() -> jobs.list().getFirst().state().isOver());
         assertThat(node.candidate("k").target()).isEmpty();
         assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
@@ -394,7 +394,7 @@ class ProtectionTest extends ProtectedScenario {
     void aRoundPublishesItsPointWhileCopiesWaitForSlots() throws Exception {
         protect(BOTH);
         node.put("k", bytes(1, SMALL));
-        var moves = (ProtectedBucket.Moves) protectorField("moves");
+        var moves = (ProtectedBucket.CopyStarter) protectorField("moves");
         var published = new CountDownLatch(1);
         var delayedTheRound = new AtomicBoolean();
         try (var protector = new Protector((ProtectionPorts) protectorField("ports"), (planned, limit) -> {
@@ -403,7 +403,7 @@ class ProtectionTest extends ProtectedScenario {
                 delayedTheRound.set(true);
             }
         })) {
-            protector.roundNow();
+            protector.runRoundsNow();
             published.countDown();
         }
 

@@ -29,20 +29,20 @@ class RecallAtOtherSiteTest extends RestoreScenario {
             ObjectStat stat = node.put("k", body);
             ContainerRef bucket = node.bucket().ref();
             DirectoryStream stream = node.cluster().directory().stream();
-            Section.Item recalled = stream.lend(bucket, new ObjectKey("k"), VersionId.NULL).orElseThrow();
+            Section.Item recalled = stream.readSlot(bucket, new ObjectKey("k"), VersionId.NULL).orElseThrow();
             tier(node);
             assertThat(node.settle(monthAhead())).isTrue();
 
             Section.Standing at = stream.stopWriting(bucket);
             var directory = node.cluster().directory();
             ArrivingChunks arriving = node.cluster().arriving();
-            arriving.take(directory.findContainer(bucket).orElseThrow(), stat.version(),
+            arriving.receivePiece(directory.findContainer(bucket).orElseThrow(), stat.version(),
                     new ArrivingChunks.Piece(recalled.key(), body.length, stat.storagePolicy(), 0, 0, body.length,
                             directory.metachunks(bucket, stat.version(), 0, 1).getFirst().blocks(), 0),
                     ByteBuffer.wrap(body), TransferMemory.NODE);
-            WriteId write = stream.arrival(bucket, stat.version()).write();
-            var arrived = new Arrived(stat.version(), write, arriving.waiting(bucket, write).stream().toList());
-            stream.take(bucket, new Section(at.epochs(), at.position(), at.position() + 1, now(), Optional.empty(),
+            WriteId write = stream.incomingWrite(bucket, stat.version()).write();
+            var arrived = new Arrived(stat.version(), write, arriving.findUncommitted(bucket, write).stream().toList());
+            stream.applySection(bucket, new Section(at.epochs(), at.position(), at.position() + 1, now(), Optional.empty(),
                     Optional.empty(), List.of(recalled), Optional.empty(), Optional.empty(), Optional.empty()),
                     List.of(arrived));
             stream.startWriting(bucket, 3, Optional.of(Section.SITE));

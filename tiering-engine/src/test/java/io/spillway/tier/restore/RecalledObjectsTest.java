@@ -37,7 +37,7 @@ class RecalledObjectsTest extends RestoreScenario {
             recall(node, "large");
             recall(node, "small");
             assertThat(location(node, "large")).isInstanceOf(Location.Local.class);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
 
         LostNode lost = LostNode.of(folder, clock);
@@ -66,7 +66,7 @@ class RecalledObjectsTest extends RestoreScenario {
             tier(node);
             recall(node, "k");
             assertThat(location(node, "k")).isInstanceOf(Location.Local.class);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isZero();
         try (TestNode node = open()) {
@@ -83,7 +83,7 @@ class RecalledObjectsTest extends RestoreScenario {
             assertThat(node.settle(monthAhead())).isTrue();
             recall(node, "k");
             node.rename("k", "before");
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
             node.rename("tiered", "after");
         }
         assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isZero();
@@ -99,7 +99,7 @@ class RecalledObjectsTest extends RestoreScenario {
         try (TestNode node = open()) {
             release(node, LARGE);
             recall(node, "k");
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         assertThat(LostNode.withVolume(folder, clock).restore().rebuilt().totals().lost()).isZero();
         try (TestNode node = open()) {
@@ -114,7 +114,7 @@ class RecalledObjectsTest extends RestoreScenario {
             release(node, LARGE);
             recall(node, "k");
             node.put("k", bytes(2, LARGE));
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         assertThat(LostNode.of(folder, clock).restore().rebuilt().totals().lost()).isOne();
         try (TestNode node = open()) {

@@ -41,7 +41,7 @@ class RestoreFaultsTest extends RestoreScenario {
         try (TestNode node = open()) {
             assertThat(node.read("k")).isEqualTo(bytes(1, 100_000));
             node.put("next", bytes(2, 100));
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
             assertThat(backups(node.cloud())).as("the damaged ones go when they are replaced").hasSize(2);
         }
         assertThat(LostNode.of(folder, clock).restore().unusable()).isEmpty();
@@ -78,7 +78,7 @@ class RestoreFaultsTest extends RestoreScenario {
             node.put("k", bytes(1, 300_000));
             tier(node, false);
             node.workUntil(stopped::get);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         LostNode lost = LostNode.of(folder, clock);
         assertThat(lost.restore().rebuilt().totals().lost()).isOne();
@@ -100,7 +100,7 @@ class RestoreFaultsTest extends RestoreScenario {
             node.put("k", bytes(1, 300_000));
             tier(node, false);
             node.workUntil(stopped::get);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         LostNode.of(folder, clock).restore();
         try (TestNode node = open()) {
@@ -123,7 +123,7 @@ class RestoreFaultsTest extends RestoreScenario {
             release(node, 300_000);
             node.engine().recall(node.bucket().ref(), new ObjectKey("k"), "test");
             node.workUntil(stopped::get);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         LostNode.of(folder, clock).restore();
         try (TestNode node = open()) {
@@ -146,7 +146,7 @@ class RestoreFaultsTest extends RestoreScenario {
             assertThat(chunkFiles(node)).isZero();
             node.engine().recall(node.bucket().ref(), new ObjectKey("k"), "test");
             node.workUntil(stopped::get);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
             assertThat(chunkFiles(node)).isPositive();
         }
         LostNode.withVolume(folder, clock).restore();
@@ -170,7 +170,7 @@ class RestoreFaultsTest extends RestoreScenario {
             tier(node);
             node.put("gone", bytes(3, 300_000));
             assertThat(location(node, "k")).isInstanceOf(Location.Both.class);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         LostNode.of(folder, clock).restore();
         try (TestNode node = open()) {

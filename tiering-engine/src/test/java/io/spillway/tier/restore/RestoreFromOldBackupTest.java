@@ -131,7 +131,7 @@ class RestoreFromOldBackupTest extends RestoreScenario {
     }
 
     private static void backUp(TestNode node) {
-        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+        assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
     }
 
     private void collectPastTheGrace(TestNode node) throws Exception {
@@ -142,8 +142,8 @@ class RestoreFromOldBackupTest extends RestoreScenario {
     }
 
     private static AuditReport audit(TestNode node) throws Exception {
-        node.engine().auditor().ask("cold").orElseThrow();
-        node.engine().auditor().look();
+        node.engine().auditor().requestAudit("cold").orElseThrow();
+        node.engine().auditor().runDueAudits();
         return node.engine().auditor().reports().getFirst();
     }
 

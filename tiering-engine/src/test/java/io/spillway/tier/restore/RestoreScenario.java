@@ -197,12 +197,12 @@ abstract class RestoreScenario {
 
     List<GarbageNote> localNotes(TestNode node) throws Exception {
         return node.directory().garbage()
-                .due(node.bucket().ref(), now().plus(Duration.ofDays(36_500)), Optional.empty(), 1000).stream()
+                .dueNotes(node.bucket().ref(), now().plus(Duration.ofDays(36_500)), Optional.empty(), 1000).stream()
                 .filter(GarbageNote.LocalChunks.class::isInstance).toList();
     }
 
     static List<Intent> openIntents(TestNode node) throws Exception {
-        return node.directory().transitions().open(node.bucket().ref(), Optional.empty(), 100);
+        return node.directory().transitions().openIntents(node.bucket().ref(), Optional.empty(), 100);
     }
 
     static List<String> backups(CloudStore cloud) throws CloudException {

@@ -23,8 +23,8 @@ import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
-import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener.LostObject;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.tier.backup.BackupReport;
@@ -59,7 +59,7 @@ class RestoreTest extends RestoreScenario {
             UploadRef open = upload(node, "unfinished");
             node.cluster().store().putPart(node.context(), open, 1, new BytesSource(bytes(6, 1000)));
             BackupReport report = node.engine().backUp("cold", _ -> {}).orElseThrow();
-            assertThat(report.complete()).isTrue();
+            assertThat(report.isComplete()).isTrue();
             assertThat(report.sent()).isOne();
             before = stats(node, "gone/a", "gone/parts", "both", "both/small", "here", "small", "empty");
             usage = usage(node);
@@ -72,7 +72,7 @@ class RestoreTest extends RestoreScenario {
         assertThat(report.unusable()).isEmpty();
         assertThat(report.rebuilt().findings()).isEmpty();
         assertThat(report.rebuilt().containers()).singleElement()
-                .extracting(Rebuilt.Container::name, Rebuilt.Container::objects).containsExactly(TestNode.BUCKET, 7L);
+                .extracting(RebuildResult.Container::name, RebuildResult.Container::objects).containsExactly(TestNode.BUCKET, 7L);
         assertThat(lost.lost()).extracting(object -> object.key().value(), LostObject::size)
                 .containsExactly(tuple("here", 150_000L));
         assertThat(report.rebuilt().totals().abortedUploads()).isOne();
@@ -148,7 +148,7 @@ class RestoreTest extends RestoreScenario {
                     new Expiry.ByRule("archive", 1, "old", 10, Optional.empty()),
                     List.of(new Expiry.Due(due.generation().key(), due.generation().version(), 1, due.touched())));
             assertThat(node.list()).isEmpty();
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         LostNode lost = LostNode.of(folder, clock);
         RestoreReport _ = lost.restore();
@@ -168,7 +168,7 @@ class RestoreTest extends RestoreScenario {
             assertThat(node.settle(monthAhead())).isTrue();
             node.put("k", bytes(2, 150_000));
             node.delete("k");
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
             before = versions(node);
         }
         LostNode lost = LostNode.of(folder, clock);
@@ -182,7 +182,7 @@ class RestoreTest extends RestoreScenario {
                     .isEqualTo(Versioning.ENABLED);
             for (int entry : new int[]{0, 1}) {
                 node.cluster().store().delete(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey("k"))
-                        .at(before.entries().get(entry).id()), WriteCondition.ALWAYS);
+                        .atVersion(before.entries().get(entry).id()), WriteCondition.ALWAYS);
             }
             assertThat(node.read("k")).isEqualTo(bytes(1, 300_000));
         }
@@ -224,7 +224,7 @@ class RestoreTest extends RestoreScenario {
             clock.advance(TestNode.GARBAGE_GRACE.plusHours(1));
             node.engine().collect();
             assertThat(backups(node.cloud())).singleElement().asString().contains("namespace");
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
     }
 
@@ -233,13 +233,13 @@ class RestoreTest extends RestoreScenario {
         AccountUsage usage;
         try (TestNode node = open()) {
             release(node, 100_000);
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
             usage = usage(node);
             removeBackups(node.cloud(), "namespace/");
         }
         RestoreReport report = LostNode.of(folder, clock).restore();
         assertThat(report.namespace()).isEmpty();
-        assertThat(report.rebuilt().findings()).singleElement().isInstanceOf(Rebuilt.Finding.WithoutRow.class);
+        assertThat(report.rebuilt().findings()).singleElement().isInstanceOf(RebuildResult.Finding.WithoutRow.class);
         try (TestNode node = open()) {
             assertThat(node.read("k")).isEqualTo(bytes(1, 100_000));
             assertThat(usage(node)).isEqualTo(usage);
@@ -251,7 +251,7 @@ class RestoreTest extends RestoreScenario {
     void aNodeThatIsThereIsNotReplaced() throws Exception {
         try (TestNode node = open()) {
             node.createBucket();
-            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().complete()).isTrue();
+            assertThat(node.engine().backUp("cold", _ -> {}).orElseThrow().isComplete()).isTrue();
         }
         Path kept = folder.resolve("kept");
         Files.move(TestNode.directory(folder), kept);

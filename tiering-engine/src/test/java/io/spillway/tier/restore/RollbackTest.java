@@ -47,7 +47,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 class RollbackTest extends ProtectedScenario {
     private void tag(String key, String value) throws Exception {
-        store().tag(node.context(), TestNode.ref(key), new Tags(Map.of("t", value)));
+        store().setTags(node.context(), TestNode.ref(key), new Tags(Map.of("t", value)));
     }
 
     private List<VersionListing.Entry> versions() throws Exception {
@@ -83,7 +83,7 @@ class RollbackTest extends ProtectedScenario {
                 List<VersionListing.Entry> all = versions();
                 if (!all.isEmpty()) {
                     VersionListing.Entry one = all.get(random.nextInt(all.size()));
-                    store().delete(node.context(), ObjectRef.current(TestNode.BUCKET, one.key()).at(one.id()),
+                    store().delete(node.context(), ObjectRef.current(TestNode.BUCKET, one.key()).atVersion(one.id()),
                             WriteCondition.ALWAYS);
                 }
                 if (random.nextInt(4) == 0) {
@@ -222,11 +222,11 @@ class RollbackTest extends ProtectedScenario {
     @Test
     void aLockedVersionWithOtherMetadataIsCovered() throws Exception {
         store().setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
-        store().setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.PLAIN);
+        store().setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.NO_DEFAULT_RETENTION);
         putWithAttributes(node, "k", bytes(1, 10));
         Map<String, String> before = contents();
         Instant good = moment();
-        store().lock(node.context(), node.put("k", bytes(1, 10)).ref(),
+        store().changeLock(node.context(), node.put("k", bytes(1, 10)).ref(),
                 new ObjectLock.Change.Hold(ObjectLock.LegalHold.ON), Bypass.NONE);
         rollBack(good);
         assertThat(contents()).isEqualTo(before);
@@ -235,13 +235,13 @@ class RollbackTest extends ProtectedScenario {
     @Test
     void lockedVersionsStayUnderACopyOrAMarker() throws Exception {
         store().setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
-        store().setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.PLAIN);
+        store().setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.NO_DEFAULT_RETENTION);
         putWithAttributes(node, "k", bytes(1, LARGE));
         Map<String, String> before = contents();
         Instant good = moment();
         List<ObjectStat> locked = List.of(node.put("k", bytes(2, 10)), node.put("new", bytes(3, 10)));
         for (ObjectStat version : locked) {
-            store().lock(node.context(), version.ref(), new ObjectLock.Change.Hold(ObjectLock.LegalHold.ON),
+            store().changeLock(node.context(), version.ref(), new ObjectLock.Change.Hold(ObjectLock.LegalHold.ON),
                     Bypass.NONE);
         }
 
@@ -256,7 +256,7 @@ class RollbackTest extends ProtectedScenario {
     @Test
     void aWriteDuringACopyStaysCurrent() throws Exception {
         store().setVersioning(node.context(), TestNode.BUCKET, Versioning.ENABLED);
-        store().setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.PLAIN);
+        store().setObjectLock(node.context(), TestNode.BUCKET, ObjectLock.Settings.NO_DEFAULT_RETENTION);
         List<String> keys = List.of("being-copied", "waiting");
         for (String key : keys) {
             node.put(key, bytes(1, LARGE));
@@ -266,7 +266,7 @@ class RollbackTest extends ProtectedScenario {
         assertThat(node.engine().settle("safe", monthAhead(), Duration.ofMinutes(2))).isTrue();
         Instant good = moment();
         for (String key : keys) {
-            store().lock(node.context(), node.put(key, bytes(2, 10)).ref(),
+            store().changeLock(node.context(), node.put(key, bytes(2, 10)).ref(),
                     new ObjectLock.Change.Hold(ObjectLock.LegalHold.ON), Bypass.NONE);
         }
         faults.onOpen((target, object, range) -> {
@@ -305,7 +305,7 @@ class RollbackTest extends ProtectedScenario {
         var _ = node.engine().backUp("cold", _ -> {});
         clock.advance(Duration.ofDays(6));
         collectLocal();
-        node.cluster().directory().driveOn();
+        node.cluster().directory().resumePendingContainers();
 
         rollBack(good);
         assertThat(node.read("k")).isEqualTo(bytes(1, SMALL));
@@ -352,7 +352,7 @@ class RollbackTest extends ProtectedScenario {
         assertThat(files("volume", "")).hasSize(files - 1);
         assertThat(history().state(bucket).covers(good)).isFalse();
 
-        clock.advance(History.SHORTENING);
+        clock.advance(History.SHORTENING_DELAY);
         node.put("k", bytes(1, SMALL));
         node.delete("k");
         assertThat(history().state(bucket).since()).isEmpty();

@@ -230,8 +230,8 @@ class SalvageTest extends RestoreScenario {
     void aSalvageFromARestoredBackupLeavesAnIntactBucketAlone() throws Exception {
         try (TestNode node = open()) {
             node.createBucket();
-            node.cluster().directory().texts().keep("salvage/" + TestNode.BUCKET.value(),
-                    Cbor.text(new SalvageStatus(node.bucket().ref(), TestNode.BUCKET, Optional.of(INTO),
+            node.cluster().directory().stateStore().save("salvage/" + TestNode.BUCKET.value(),
+                    Cbor.encodeBase64(new SalvageStatus(node.bucket().ref(), TestNode.BUCKET, Optional.of(INTO),
                             SalvageStatus.State.RUNNING,
                             Optional.empty(), Optional.empty(), Map.of(), List.of(), "", clock.instant())));
             Salvages salvages = node.cluster().salvages();

@@ -36,7 +36,7 @@ import io.spillway.policy.fact.Folder;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.node.TestNode;
-import io.spillway.tier.pace.ClientsFirst;
+import io.spillway.tier.pace.MoveThrottle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -65,7 +65,7 @@ class PolicyRunTest {
             String key = "%sobject-%d.%s".formatted(PREFIXES.get(i % 4), i, i % 3 == 0 ? "mov" : "txt");
             node.put(key, new byte[512 * (i % 7)]);
             if (i % 5 == 0) {
-                node.cluster().store().tag(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey(key)),
+                node.cluster().store().setTags(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey(key)),
                         new Tags(i % 2 == 0 ? Map.of("stage", "raw") : Map.of("stage", "cut", "keep", "")));
             }
             node.clock().advance(Duration.ofHours(6));
@@ -80,8 +80,8 @@ class PolicyRunTest {
     /** The directory that leaves nothing out. */
     private record Unfiltered(Candidates directory) implements Candidates {
         @Override
-        public List<ContainerEntry> deleted() {
-            return directory.deleted();
+        public List<ContainerEntry> deletedContainers() {
+            return directory.deletedContainers();
         }
 
         @Override
@@ -159,29 +159,29 @@ class PolicyRunTest {
         }
 
         @Override
-        public Standing standing(ContainerRef container) throws ObjectStoreException {
-            return directory.standing(container);
+        public Standing scanState(ContainerRef container) throws ObjectStoreException {
+            return directory.scanState(container);
         }
 
         @Override
-        public Walk changed(ContainerRef container, Changed changed) {
-            return directory.changed(container, changed);
+        public VersionCursor scanChanged(ContainerRef container, IncrementalScan changed) {
+            return directory.scanChanged(container, changed);
         }
 
         @Override
-        public PlacedWalk placed(ContainerRef container) {
-            return directory.placed(container);
+        public NoncurrentCursor scanNoncurrent(ContainerRef container) {
+            return directory.scanNoncurrent(container);
         }
 
         @Override
-        public Optional<Place> place(ContainerRef container, ObjectKey key, VersionId version)
+        public Optional<Place> versionPosition(ContainerRef container, ObjectKey key, VersionId version)
                 throws ObjectStoreException {
-            return directory.place(container, key, version);
+            return directory.versionPosition(container, key, version);
         }
 
         @Override
-        public void reviewed(ContainerRef container, Review review) throws ObjectStoreException {
-            directory.reviewed(container, review);
+        public void saveReview(ContainerRef container, Review review) throws ObjectStoreException {
+            directory.saveReview(container, review);
         }
 
         @Override
@@ -190,24 +190,24 @@ class PolicyRunTest {
         }
 
         @Override
-        public Optional<Candidate> exact(ContainerRef container, ObjectKey key, VersionId version)
+        public Optional<Candidate> findVersion(ContainerRef container, ObjectKey key, VersionId version)
                 throws ObjectStoreException {
-            return directory.exact(container, key, version);
+            return directory.findVersion(container, key, version);
         }
 
         @Override
-        public List<Candidate> former(ContainerRef container, Optional<VersionId> after, int limit)
+        public List<Candidate> noncurrentVersions(ContainerRef container, Optional<VersionId> after, int limit)
                 throws ObjectStoreException {
-            return directory.former(container, after, limit);
+            return directory.noncurrentVersions(container, after, limit);
         }
     }
 
     private RunReport run(Candidates candidates, PolicyVersion policy, Instant instant) throws ObjectStoreException {
         IntentJournal journal = new IntentJournal(node.directory().transitions(), Failpoints.NONE, new Random(1),
-                Clock.systemUTC(), ClientsFirst.NOBODY);
+                Clock.systemUTC(), MoveThrottle.UNTHROTTLED);
         return new PolicyRun(candidates, journal, _ -> Optional.empty(),
-                new RunRequest(policy, instant, RunRequest.Reach.EVERYTHING), Spending.Allowance.ALL,
-                node.expirer(policy), RunCourse.WHOLE).run();
+                new RunRequest(policy, instant, RunRequest.Reach.EVERYTHING), Spending.Allowance.UNLIMITED,
+                node.expirer(policy), RunControl.FULL_RUN).run();
     }
 
     static LongStream seeds() {

@@ -43,7 +43,7 @@ import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
-import io.spillway.tier.pace.ClientsFirst;
+import io.spillway.tier.pace.MoveThrottle;
 import io.spillway.tier.run.RunRequest.Reach;
 import io.spillway.tier.target.Compression;
 import io.spillway.tier.target.Target;
@@ -107,18 +107,18 @@ class RepeatedRunTest {
     }
 
     private RunReport run(PolicyVersion policy, Instant instant, Reach reach, Set<String> wanted) throws Exception {
-        return run(policy, instant, reach, wanted, RunCourse.WHOLE);
+        return run(policy, instant, reach, wanted, RunControl.FULL_RUN);
     }
 
-    private RunReport run(PolicyVersion policy, Instant instant, Reach reach, Set<String> wanted, RunCourse course)
+    private RunReport run(PolicyVersion policy, Instant instant, Reach reach, Set<String> wanted, RunControl course)
             throws Exception {
-        return run(policy, instant, reach, wanted, Spending.Allowance.ALL, course);
+        return run(policy, instant, reach, wanted, Spending.Allowance.UNLIMITED, course);
     }
 
     private RunReport run(PolicyVersion policy, Instant instant, Reach reach, Set<String> wanted,
-            Spending.Allowance allowance, RunCourse course) throws Exception {
+            Spending.Allowance allowance, RunControl course) throws Exception {
         var journal = new IntentJournal(noting(wanted, reach == Reach.CHANGED), Failpoints.NONE, new Random(),
-                Clock.systemUTC(), ClientsFirst.NOBODY);
+                Clock.systemUTC(), MoveThrottle.UNTHROTTLED);
         return new PolicyRun(node.directory().candidates(), journal, targets,
                 new RunRequest(node.inForce(policy), instant, reach), allowance, node.expirer(policy), course).run();
     }
@@ -137,15 +137,15 @@ class RepeatedRunTest {
                 rules: [{ name: r, when: "object.size > 0", then: { tier: cold } }]
                 """)).policy();
         var policy = new PolicyVersion(text, 1);
-        var spending = new Spending(node.directory().texts(), new SpendingTest.Prices(), node.clock());
+        var spending = new Spending(node.directory().stateStore(), new SpendingTest.Prices(), node.clock());
 
         Set<String> today = new ConcurrentSkipListSet<>();
         RunReport report = run(policy, node.clock().instant(), Reach.CHANGED, today, spending.allowance(text),
-                RunCourse.WHOLE);
+                RunControl.FULL_RUN);
         node.clock().advance(Duration.ofDays(1));
         Set<String> tomorrow = new ConcurrentSkipListSet<>();
         RunReport next = run(policy, node.clock().instant(), Reach.CHANGED, tomorrow, spending.allowance(text),
-                RunCourse.WHOLE);
+                RunControl.FULL_RUN);
 
         assertThat(today).hasSize(2);
         assertThat(report.rules().getFirst().due()).isEqualTo(3);
@@ -228,12 +228,12 @@ class RepeatedRunTest {
     }
 
     private void tag(String key, Map<String, String> tags) throws Exception {
-        node.cluster().store().tag(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey(key)),
+        node.cluster().store().setTags(node.context(), ObjectRef.current(TestNode.BUCKET, new ObjectKey(key)),
                 new Tags(tags));
     }
 
     private List<Intent> planned() throws Exception {
-        return node.directory().transitions().open(node.bucket().ref(), Optional.empty(), 1000).stream()
+        return node.directory().transitions().openIntents(node.bucket().ref(), Optional.empty(), 1000).stream()
                 .filter(intent -> intent.state() instanceof TransitionState.Planned).toList();
     }
 
@@ -243,7 +243,7 @@ class RepeatedRunTest {
     }
 
     private void stay(Candidate object, Instant until) throws Exception {
-        node.directory().transitions().stay(node.bucket().ref(), List.of(object.generation()), until);
+        node.directory().transitions().pinLocal(node.bucket().ref(), List.of(object.generation()), until);
     }
 
     private void read(Candidate object, Instant at) {
@@ -434,9 +434,9 @@ class RepeatedRunTest {
 
     private int asked(PolicyVersion policy) throws Exception {
         var asked = new AtomicInteger();
-        run(policy, node.clock().instant(), Reach.CHANGED, new ConcurrentSkipListSet<>(), new RunCourse() {
+        run(policy, node.clock().instant(), Reach.CHANGED, new ConcurrentSkipListSet<>(), new RunControl() {
             @Override
-            public boolean goesOn() {
+            public boolean shouldContinue() {
                 return asked.incrementAndGet() > 0;
             }
         });

@@ -39,7 +39,7 @@ class MoveBatcherTest {
 
     private static List<Long> ages(List<Intent> load) {
         return load.stream()
-                .map(intent -> Duration.between(intent.generation().version().written(), intent.planned()).toDays())
+                .map(intent -> Duration.between(intent.generation().version().writtenAt(), intent.planned()).toDays())
                 .toList();
     }
 
@@ -52,7 +52,7 @@ class MoveBatcherTest {
         }
 
         assertThat(full).containsExactly(List.of(40L, 40L, 40L, 40L), List.of(900L, 900L, 900L, 900L));
-        assertThat(loads.rest()).as("what fills no pack is not worth two").singleElement()
+        assertThat(loads.drainPartialBatches()).as("what fills no pack is not worth two").singleElement()
                 .satisfies(rest -> assertThat(ages(rest)).containsExactly(40L, 900L));
     }
 
@@ -63,7 +63,7 @@ class MoveBatcherTest {
             assertThat(loads.add(intent(days, 50, COLD))).isEmpty();
         }
 
-        assertThat(loads.rest()).extracting(List::size).containsExactly(4, 2);
+        assertThat(loads.drainPartialBatches()).extracting(List::size).containsExactly(4, 2);
     }
 
     @Test
@@ -87,6 +87,6 @@ class MoveBatcherTest {
 
         assertThat(loads.add(intent(40, 10, new Movement.Recall("deep")))).isEmpty();
 
-        assertThat(loads.rest()).as("one target may hang").extracting(List::size).containsExactlyInAnyOrder(2, 1);
+        assertThat(loads.drainPartialBatches()).as("one target may hang").extracting(List::size).containsExactlyInAnyOrder(2, 1);
     }
 }

@@ -20,7 +20,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.TransitionState;
-import io.spillway.tier.move.Progress;
+import io.spillway.tier.move.MoveResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,7 +72,7 @@ class MoveWorkersTest {
             }
             arrived.add(target);
             near.release();
-            return new Progress.Arrived(load.getFirst());
+            return new MoveResult.Finished(load.getFirst());
         }, woken::release);
         for (int i = 0; i < 4; i++) {
             drives.start(recalls ? planned(new Movement.Recall("away")) : move("away"), Duration.ofMillis(10));
@@ -81,11 +81,11 @@ class MoveWorkersTest {
         drives.start(recalls ? planned(new Movement.Recall("near")) : move("near"), Duration.ofMillis(10));
 
         assertThat(near.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
-        assertThat(drives.awaitQuiet(Duration.ofMillis(1))).isFalse();
+        assertThat(drives.awaitIdle(Duration.ofMillis(1))).isFalse();
         assertThat(arrived).containsExactly("near");
         assertThat(woken.availablePermits()).isZero();
         hangs.countDown();
-        assertThat(drives.awaitQuiet(Duration.ofMinutes(1))).isTrue();
+        assertThat(drives.awaitIdle(Duration.ofMinutes(1))).isTrue();
         assertThat(arrived).as("two of the four had a slot").containsExactly("near", "away", "away");
         assertThat(woken.tryAcquire(1, TimeUnit.MINUTES)).as("there is a place for the other two").isTrue();
     }
@@ -98,21 +98,21 @@ class MoveWorkersTest {
         var drives = new MoveWorkers(2, Thread.ofPlatform().daemon()::start, _ -> 0, (_, _) -> {
             driven.incrementAndGet();
             mayEnd.acquireUninterruptibly();
-            return new Progress.Waiting("later");
+            return new MoveResult.Waiting("later");
         }, () -> {});
         List<Intent> move = move("cold");
         drives.start(move, Duration.ZERO);
 
-        drives.scanBegins();
+        drives.beginScan();
         mayEnd.release(3);
-        assertThat(drives.awaitQuiet(Duration.ofMinutes(1))).isTrue();
+        assertThat(drives.awaitIdle(Duration.ofMinutes(1))).isTrue();
         drives.start(move, Duration.ZERO);
-        assertThat(drives.awaitQuiet(Duration.ofMinutes(1))).isTrue();
+        assertThat(drives.awaitIdle(Duration.ofMinutes(1))).isTrue();
         assertThat(driven).hasValue(1);
 
-        drives.scanBegins();
+        drives.beginScan();
         drives.start(move, Duration.ZERO);
-        assertThat(drives.awaitQuiet(Duration.ofMinutes(1))).isTrue();
+        assertThat(drives.awaitIdle(Duration.ofMinutes(1))).isTrue();
         assertThat(driven).hasValue(2);
     }
 
@@ -121,14 +121,14 @@ class MoveWorkersTest {
     void aMoveOfWhichPartsAreDoneDoesNotHang() throws Exception {
         var clock = new AtomicLong();
         var slots = new ConcurrencyLimit(1, clock::get);
-        assertThat(slots.take(Duration.ZERO)).isTrue();
+        assertThat(slots.tryAcquire(Duration.ZERO)).isTrue();
         for (int i = 0; i < 4; i++) {
-            clock.addAndGet(ConcurrencyLimit.HANGS.toNanos() - 1);
-            assertThat(slots.standStill()).isFalse();
-            slots.goesOn();
+            clock.addAndGet(ConcurrencyLimit.STALL_TIMEOUT.toNanos() - 1);
+            assertThat(slots.isStalled()).isFalse();
+            slots.recordProgress();
         }
-        clock.addAndGet(ConcurrencyLimit.HANGS.toNanos());
-        assertThat(slots.standStill()).isTrue();
+        clock.addAndGet(ConcurrencyLimit.STALL_TIMEOUT.toNanos());
+        assertThat(slots.isStalled()).isTrue();
     }
 
     /** The target takes so many at a time; more only wait there. */
@@ -141,40 +141,40 @@ class MoveWorkersTest {
         int largest = 0;
         for (int second = 0; second < 2_000; second++) {
             clock.addAndGet(SECOND);
-            while (slots.take(Duration.ZERO)) {
+            while (slots.tryAcquire(Duration.ZERO)) {
                 underWay.add(1L << 20);
             }
             for (int i = Math.min(takes, underWay.size()); i > 0; i--) {
-                slots.give(underWay.remove());
+                slots.release(underWay.remove());
             }
-            largest = Math.max(largest, slots.count());
+            largest = Math.max(largest, slots.currentLimit());
         }
-        assertThat(slots.count()).isBetween(expected, expected + 1);
-        assertThat(largest).isLessThanOrEqualTo(Math.min(most, Math.max(expected, ConcurrencyLimit.FIRST) + 1));
+        assertThat(slots.currentLimit()).isBetween(expected, expected + 1);
+        assertThat(largest).isLessThanOrEqualTo(Math.min(most, Math.max(expected, ConcurrencyLimit.INITIAL_SLOTS) + 1));
     }
 
     @Test
     void whoFindsNoPlaceAtATargetThatHangsGoesOnAtOnce() throws Exception {
         var clock = new AtomicLong();
         var slots = new ConcurrencyLimit(1, clock::get);
-        assertThat(slots.take(Duration.ZERO)).isTrue();
-        assertThat(slots.hang()).isFalse();
-        assertThat(slots.standStill()).isFalse();
+        assertThat(slots.tryAcquire(Duration.ZERO)).isTrue();
+        assertThat(slots.isFullAndStalled()).isFalse();
+        assertThat(slots.isStalled()).isFalse();
 
-        clock.addAndGet(ConcurrencyLimit.HANGS.toNanos());
+        clock.addAndGet(ConcurrencyLimit.STALL_TIMEOUT.toNanos());
 
-        assertThat(slots.take(Duration.ofDays(1))).isFalse();
-        assertThat(slots.hang()).isTrue();
-        assertThat(slots.standStill()).isTrue();
-        assertThat(slots.give(0)).isFalse();
-        assertThat(slots.standStill()).isFalse();
-        assertThat(slots.take(Duration.ofDays(1))).isTrue();
+        assertThat(slots.tryAcquire(Duration.ofDays(1))).isFalse();
+        assertThat(slots.isFullAndStalled()).isTrue();
+        assertThat(slots.isStalled()).isTrue();
+        assertThat(slots.release(0)).isFalse();
+        assertThat(slots.isStalled()).isFalse();
+        assertThat(slots.tryAcquire(Duration.ofDays(1))).isTrue();
 
-        assertThat(slots.take(Duration.ofDays(1))).as("nothing has arrived since").isFalse();
-        assertThat(slots.awaitEnd()).isFalse();
-        assertThat(slots.give(1)).as("somebody went on without a place").isTrue();
-        assertThat(slots.take(Duration.ZERO)).isTrue();
-        assertThat(slots.standStill()).isFalse();
-        assertThat(slots.give(1)).isFalse();
+        assertThat(slots.tryAcquire(Duration.ofDays(1))).as("nothing has arrived since").isFalse();
+        assertThat(slots.awaitIdleUnlessStalled()).isFalse();
+        assertThat(slots.release(1)).as("somebody went on without a place").isTrue();
+        assertThat(slots.tryAcquire(Duration.ZERO)).isTrue();
+        assertThat(slots.isStalled()).isFalse();
+        assertThat(slots.release(1)).isFalse();
     }
 }

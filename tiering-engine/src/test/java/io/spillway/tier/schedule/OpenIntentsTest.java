@@ -64,12 +64,12 @@ class OpenIntentsTest {
         private boolean over;
 
         @Override
-        public boolean goesOn() {
+        public boolean shouldContinue() {
             return !over;
         }
 
         @Override
-        public void intent(Intent intent) {
+        public void visit(Intent intent) {
             String letter = intent.container().value().substring(0, 1);
             if (met.isEmpty() || !met.getLast().equals(letter)) {
                 met.add(letter);
@@ -78,17 +78,17 @@ class OpenIntentsTest {
         }
 
         @Override
-        public boolean passesOver(ContainerRef container) {
+        public boolean shouldSkip(ContainerRef container) {
             return false;
         }
 
         @Override
-        public void endOf(ContainerRef container, boolean whole) {
+        public void onContainerEnd(ContainerRef container, boolean whole) {
             // Nothing was gathered.
         }
 
         @Override
-        public void unreadable(ContainerRef container, ObjectStoreException reason) {
+        public void onUnreadable(ContainerRef container, ObjectStoreException reason) {
             throw new AssertionError(reason);
         }
     }
@@ -103,7 +103,7 @@ class OpenIntentsTest {
         var round = new OpenIntents.Round();
         int walks = 0;
         while (!round.isOver()) {
-            round.stopped(work.walk(new Hasty(), round));
+            round.recordStop(work.walk(new Hasty(), round));
             walks++;
         }
         assertThat(met).containsExactly("a", "b", "c", "d", "a", "c", "a", "c", "a");
@@ -116,14 +116,14 @@ class OpenIntentsTest {
         var work = new OpenIntents(transitions(), Instant.EPOCH);
         var round = new OpenIntents.Round();
         for (int walk = 0; walk < 3; walk++) {
-            round.stopped(work.walk(new Hasty(), round));
+            round.recordStop(work.walk(new Hasty(), round));
         }
 
         fill("a", 1);
-        round.lookAround();
+        round.rescanOtherContainers();
         int walks = 0;
         for (; !round.isOver(); walks++) {
-            round.stopped(work.walk(new Hasty(), round));
+            round.recordStop(work.walk(new Hasty(), round));
         }
 
         assertThat(met).containsExactly("b", "a", "b");

@@ -37,36 +37,36 @@ class TargetCircuitBreakerTest {
     @BeforeEach
     void open() throws Exception {
         target = new Target("cold", "COLD", faults.apply(
-                new DirectoryCloudStore(new DirectoryTarget(folder, DirectoryCloudStore.mark(folder), ""))),
+                new DirectoryCloudStore(new DirectoryTarget(folder, DirectoryCloudStore.initializeTarget(folder), ""))),
                 this::probe, EncryptionKeys.NONE, Compression.off());
     }
 
     @Test
     void aFewFailuresInARowPauseTheTargetWithOneAlarm() {
-        breaker.failed(target, timeout);
-        breaker.failed(target, timeout);
+        breaker.recordFailure(target, timeout);
+        breaker.recordFailure(target, timeout);
         assertThat(breaker.admits(target)).isTrue();
-        breaker.failed(target, timeout);
+        breaker.recordFailure(target, timeout);
         assertThat(breaker.admits(target)).isFalse();
-        breaker.failed(target, timeout);
-        assertThat(alarms.standing()).singleElement().extracting(Alarm::subject).isEqualTo("target cold");
+        breaker.recordFailure(target, timeout);
+        assertThat(alarms.activeAlarms()).singleElement().extracting(Alarm::subject).isEqualTo("target cold");
     }
 
     @Test
     void aSuccessInBetweenForgivesTheFailures() {
-        breaker.failed(target, timeout);
-        breaker.failed(target, timeout);
-        breaker.worked(target);
-        breaker.failed(target, timeout);
-        breaker.failed(target, timeout);
+        breaker.recordFailure(target, timeout);
+        breaker.recordFailure(target, timeout);
+        breaker.recordUpload(target);
+        breaker.recordFailure(target, timeout);
+        breaker.recordFailure(target, timeout);
         assertThat(breaker.admits(target)).isTrue();
     }
 
     @Test
     void aDenialPausesAtOnce() {
-        breaker.failed(target, new CloudException.AccessDenied("the key has expired"));
+        breaker.recordFailure(target, new CloudException.AccessDenied("the key has expired"));
         assertThat(breaker.admits(target)).isFalse();
-        assertThat(alarms.standing()).singleElement().extracting(Alarm::message).asString()
+        assertThat(alarms.activeAlarms()).singleElement().extracting(Alarm::message).asString()
                 .contains("the key has expired");
     }
 
@@ -78,43 +78,43 @@ class TargetCircuitBreakerTest {
             asked.incrementAndGet();
             throw new CloudException.AccessDenied("denied");
         });
-        assertThat(breaker.hasRoom(target, 1)).isFalse();
-        assertThat(breaker.hasRoom(target, 1)).isFalse();
+        assertThat(breaker.hasFreeSpace(target, 1)).isFalse();
+        assertThat(breaker.hasFreeSpace(target, 1)).isFalse();
         assertThat(asked).hasValue(1);
     }
 
     @Test
     void theAlarmOfATargetThatIsNoMoreGoes() {
-        breaker.failed(target, new CloudException.AccessDenied("the key has expired"));
-        breaker.forget("cold");
-        assertThat(alarms.standing()).isEmpty();
-        assertThat(breaker.used()).isEmpty();
+        breaker.recordFailure(target, new CloudException.AccessDenied("the key has expired"));
+        breaker.remove("cold");
+        assertThat(alarms.activeAlarms()).isEmpty();
+        assertThat(breaker.usedTargets()).isEmpty();
     }
 
     @Test
     void whatConcernsTheObjectAlonePausesNothing() {
         for (int i = 0; i < 10; i++) {
-            breaker.failed(target, new CloudException.NotFound("no such key"));
-            breaker.failed(target, new CloudException.Corrupt("other bytes"));
+            breaker.recordFailure(target, new CloudException.NotFound("no such key"));
+            breaker.recordFailure(target, new CloudException.Corrupt("other bytes"));
         }
         assertThat(breaker.admits(target)).isTrue();
     }
 
     @Test
     void afterThePauseAProbeOpensTheTargetAgainAndClearsTheAlarm() {
-        breaker.failed(target, new CloudException.AccessDenied("denied"));
+        breaker.recordFailure(target, new CloudException.AccessDenied("denied"));
         clock.advance(TargetCircuitBreaker.FIRST_PAUSE);
         assertThat(breaker.admits(target)).isTrue();
         assertThat(probes).hasValue(1);
         assertThat(breaker.admits(target)).isTrue();
         assertThat(probes).hasValue(1);
-        assertThat(alarms.standing()).isEmpty();
+        assertThat(alarms.activeAlarms()).isEmpty();
     }
 
     @Test
     void aFailedProbeDoublesThePauseUpToItsLimit() {
         probeFault.set(new CloudException.AccessDenied("still denied"));
-        breaker.failed(target, new CloudException.AccessDenied("denied"));
+        breaker.recordFailure(target, new CloudException.AccessDenied("denied"));
         clock.advance(TargetCircuitBreaker.FIRST_PAUSE);
         assertThat(breaker.admits(target)).isFalse();
         clock.advance(TargetCircuitBreaker.FIRST_PAUSE);
@@ -124,7 +124,7 @@ class TargetCircuitBreakerTest {
         assertThat(breaker.admits(target)).isFalse();
         assertThat(probes).hasValue(2);
         for (int i = 0; i < 20; i++) {
-            clock.advance(TargetCircuitBreaker.LONGEST_PAUSE);
+            clock.advance(TargetCircuitBreaker.MAX_PAUSE);
             assertThat(breaker.admits(target)).isFalse();
         }
         assertThat(probes).hasValue(22);
@@ -137,21 +137,21 @@ class TargetCircuitBreakerTest {
         faults.onPut((_, _, _, _, _) -> {
             throw readOnly;
         });
-        breaker.failed(target, readOnly);
-        Instant raised = alarms.standing().getFirst().since();
+        breaker.recordFailure(target, readOnly);
+        Instant raised = alarms.activeAlarms().getFirst().since();
         for (int i = 0; i < 10; i++) {
-            clock.advance(TargetCircuitBreaker.LONGEST_PAUSE);
+            clock.advance(TargetCircuitBreaker.MAX_PAUSE);
             assertThat(breaker.admits(target)).isFalse();
-            breaker.answered(target);
-            assertThat(alarms.standing()).singleElement().extracting(Alarm::since).isEqualTo(raised);
+            breaker.recordResponse(target);
+            assertThat(alarms.activeAlarms()).singleElement().extracting(Alarm::since).isEqualTo(raised);
         }
         assertThat(probes).hasValue(10);
 
         faults.none();
-        clock.advance(TargetCircuitBreaker.LONGEST_PAUSE);
+        clock.advance(TargetCircuitBreaker.MAX_PAUSE);
 
         assertThat(breaker.admits(target)).isTrue();
-        assertThat(alarms.standing()).isEmpty();
+        assertThat(alarms.activeAlarms()).isEmpty();
         assertThat(folder.resolve("spillway-probe")).as("nothing is left behind").satisfiesAnyOf(
                 probe -> assertThat(probe).doesNotExist(), probe -> assertThat(probe).isEmptyDirectory());
     }
@@ -159,7 +159,7 @@ class TargetCircuitBreakerTest {
     /** A time server has corrected the clock by a day. */
     @Test
     void aClockThatIsSetBackEndsThePause() {
-        breaker.failed(target, new CloudException.AccessDenied("denied"));
+        breaker.recordFailure(target, new CloudException.AccessDenied("denied"));
         clock.advance(Duration.ofDays(-1));
         assertThat(breaker.admits(target)).isTrue();
     }

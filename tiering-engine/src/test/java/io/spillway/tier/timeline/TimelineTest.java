@@ -31,7 +31,7 @@ import io.spillway.cloud.api.memory.InMemoryCloudStore;
 import io.spillway.cloud.api.owner.Owner;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.tier.alarm.Alarm;
@@ -50,7 +50,7 @@ class TimelineTest {
     private static final ClusterId CLUSTER = new ClusterId(UUID.randomUUID());
 
     private final Map<String, CloudStore> targets = new TreeMap<>(Map.of("cold", store(), "idle", store()));
-    private final Appliance original = new Appliance(new KeptTexts.InMemoryTexts(), false);
+    private final Appliance original = new Appliance(new StateStore.InMemoryStateStore(), false);
     private final AtomicInteger keys = new AtomicInteger();
 
     private interface Hook {
@@ -63,7 +63,7 @@ class TimelineTest {
     }
 
     private final class Appliance implements Timelines.Machine {
-        final KeptTexts texts;
+        final StateStore texts;
         final Timelines timelines;
         boolean copy;
         long nanos;
@@ -72,7 +72,7 @@ class TimelineTest {
         /** Runs before and after each upload and listing. */
         Hook hook = () -> {};
 
-        Appliance(KeptTexts texts, boolean copy) {
+        Appliance(StateStore texts, boolean copy) {
             this.texts = texts;
             this.copy = copy;
             timelines = new Timelines(new Timelines.Host(CLUSTER, texts, () -> {}, () -> true, Peers.NONE, () -> level,
@@ -134,8 +134,8 @@ class TimelineTest {
 
         /** Starts a copy of the directory, on a machine that is or is not recognised as another one. */
         Appliance snapshot(boolean recognised) {
-            var copied = new KeptTexts.InMemoryTexts();
-            texts.all("").forEach(copied::keep);
+            var copied = new StateStore.InMemoryStateStore();
+            texts.list("").forEach(copied::save);
             return new Appliance(copied, recognised);
         }
 
@@ -203,7 +203,7 @@ class TimelineTest {
         assertThat(clone.backsUp("cold")).isTrue();
         assertThat(clone.deletes(pack)).isFalse();
 
-        original.nanos += TargetWatch.EVERY.toNanos();
+        original.nanos += TargetWatch.CHECK_INTERVAL.toNanos();
         assertThatThrownBy(original.timeline("cold")::confirm).isInstanceOf(CloudException.Refused.class);
         clone.nanos += Timeline.PROBATION.toNanos();
         assertThat(clone.deletes(pack)).isFalse();
@@ -232,7 +232,7 @@ class TimelineTest {
         assertThat(original.snapshot(true).backsUp("cold")).isTrue();
         original.nanos += round.toNanos();
 
-        assertThatThrownBy(() -> original.timeline("cold").watchForRivals(round)).hasMessageContaining("another copy");
+        assertThatThrownBy(() -> original.timeline("cold").checkForSecondWriter(round)).hasMessageContaining("another copy");
     }
 
     @Test
@@ -293,7 +293,7 @@ class TimelineTest {
         original.level = FormatLevel.V25;
         assertThat(original.backsUp("cold")).isTrue();
         assertThat(contents()).hasSize(1);
-        assertThat(original.texts.all("")).isEmpty();
+        assertThat(original.texts.list("")).isEmpty();
 
         assertThat(original.snapshot(false).backsUp("cold")).isTrue();
         original.nanos += Timeline.WRITE_LEASE.toNanos();
@@ -328,8 +328,8 @@ class TimelineTest {
         assertThat(reverted.backsUp("cold")).isTrue();
 
         assertThat(original.backsUp("cold")).isFalse();
-        assertThat(reverted.fenced("cold").listAll(BackupKeys.all(CLUSTER), 1)).hasSize(1);
-        assertThat(branches.view(branches.all().getFirst()).listAll(BackupKeys.all(CLUSTER), 1)).hasSize(2);
+        assertThat(reverted.fenced("cold").listAll(BackupKeys.clusterPrefix(CLUSTER), 1)).hasSize(1);
+        assertThat(branches.view(branches.all().getFirst()).listAll(BackupKeys.clusterPrefix(CLUSTER), 1)).hasSize(2);
         branches.delete(branches.all().getFirst());
         assertThat(branches.summarise()).singleElement().satisfies(left -> assertThat(left.bytes()).isOne());
     }

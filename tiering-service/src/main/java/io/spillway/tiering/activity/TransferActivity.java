@@ -29,14 +29,14 @@ import org.slf4j.LoggerFactory;
 public final class TransferActivity {
     private static final Logger LOG = LoggerFactory.getLogger(TransferActivity.class);
 
-    private static final int PAGE = 1000;
+    private static final int PAGE_SIZE = 1000;
     /** The pause after a count is this multiple of its duration. */
-    private static final int REST = 50;
+    private static final int PAUSE_FACTOR = 50;
 
     /** A request waits this long for the count. A slower count serves the next request. */
-    private static final Duration COUNT_WITHIN = Duration.ofMillis(500);
+    private static final Duration COUNT_TIMEOUT = Duration.ofMillis(500);
     /** While nothing runs, only the count tells waiting transfers from finished ones. */
-    private static final Duration IDLE_COUNT_WITHIN = Duration.ofSeconds(10);
+    private static final Duration IDLE_COUNT_TIMEOUT = Duration.ofSeconds(10);
 
     private final Peers.Service<MeterCalls> others;
     private final Transitions transitions;
@@ -67,7 +67,7 @@ public final class TransferActivity {
         Optional<Thread> count = beginCount(Map.copyOf(all));
         if (count.isPresent()) {
             boolean _ = count.get()
-                    .join(all.values().stream().anyMatch(Reading::running) ? COUNT_WITHIN : IDLE_COUNT_WITHIN);
+                    .join(all.values().stream().anyMatch(Reading::running) ? COUNT_TIMEOUT : IDLE_COUNT_TIMEOUT);
         }
         totals.forEach((id, total) -> {
             Reading one = all.getOrDefault(id, Reading.notBegun(id));
@@ -98,14 +98,14 @@ public final class TransferActivity {
         } catch (ObjectStoreException e) {
             LOG.debug("Transfers are shown with the last count of what they have left", e);
         }
-        nextCount = System.nanoTime() + REST * (System.nanoTime() - begun);
+        nextCount = System.nanoTime() + PAUSE_FACTOR * (System.nanoTime() - begun);
     }
 
     /** An evacuation plans only its next moves. */
     private long toEvacuate(TransferId id) throws ObjectStoreException {
         try {
             return id.kind() == TransferId.Kind.EVACUATION
-                    ? evacuations.look(id.name(), Optional.empty()).left().bytes()
+                    ? evacuations.status(id.name(), Optional.empty()).left().bytes()
                     : 0;
         } catch (TierException _) {
             // Its target was removed.
@@ -116,20 +116,20 @@ public final class TransferActivity {
     /** Counts what each transfer has planned and not yet moved. It reads the buckets with open moves. */
     public Map<TransferId, Long> openBytes() throws ObjectStoreException {
         Map<TransferId, Long> open = new HashMap<>();
-        List<ContainerRef> buckets = transitions.containersWithOpenIntents(Optional.empty(), PAGE);
+        List<ContainerRef> buckets = transitions.containersWithOpenIntents(Optional.empty(), PAGE_SIZE);
         while (!buckets.isEmpty()) {
             for (ContainerRef bucket : buckets) {
-                List<Cohort> page = transitions.openCohorts(bucket, 0, PAGE);
+                List<Cohort> page = transitions.openCohorts(bucket, 0, PAGE_SIZE);
                 while (!page.isEmpty()) {
                     page.stream().filter(cohort -> hasToMove(cohort.course().state())).forEach(cohort -> open.merge(
                             MoveMeters.id(cohort.course().cause(), cohort.course().movement()), cohort.bytes(),
                             Long::sum));
-                    page = page.size() < PAGE
+                    page = page.size() < PAGE_SIZE
                             ? List.of()
-                            : transitions.openCohorts(bucket, page.getLast().number(), PAGE);
+                            : transitions.openCohorts(bucket, page.getLast().number(), PAGE_SIZE);
                 }
             }
-            buckets = transitions.containersWithOpenIntents(Optional.of(buckets.getLast()), PAGE);
+            buckets = transitions.containersWithOpenIntents(Optional.of(buckets.getLast()), PAGE_SIZE);
         }
         return open;
     }

@@ -26,11 +26,11 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
 
     /** Lists the active alarms, the most severe first. */
     public List<AlarmNotice> list(ClusterStatus status, Optional<TierStatistics.Count> count) {
-        List<Alarm> alarms = raised(status, count);
+        List<Alarm> alarms = collectAlarms(status, count);
         Set<String> failing = alarms.stream().flatMap(alarm -> target(alarm).stream()).collect(Collectors.toSet());
         return alarms.stream()
                 .map(alarm -> target(alarm)
-                        .map(name -> outage(alarm, count.map(counted -> stranded(counted, name, failing))))
+                        .map(name -> outageNotice(alarm, count.map(counted -> countUnreadable(counted, name, failing))))
                         .orElseGet(() -> AlarmNotice.of(alarm)))
                 .sorted(Comparator.comparing(AlarmNotice::severity)).toList();
     }
@@ -43,32 +43,32 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
     }
 
     /** The objects of a target that have no copy here or in a working target. */
-    private static long stranded(TierStatistics.Count count, String target, Set<String> failing) {
+    private static long countUnreadable(TierStatistics.Count count, String target, Set<String> failing) {
         return count.targets().entrySet().stream().filter(held -> {
             List<String> members = TargetRecords.members(held.getKey());
             return members.contains(target) && failing.containsAll(members);
         }).mapToLong(held -> held.getValue().objects() - held.getValue().releasing()).sum();
     }
 
-    private AlarmNotice outage(Alarm alarm, Optional<Long> stranded) {
+    private AlarmNotice outageNotice(Alarm alarm, Optional<Long> stranded) {
         boolean unreachable = alarm.unreachable();
         if (!unreachable && target(alarm).filter(targets.timelines()::isFenced).isPresent()) {
             // The target is readable, and its timeline's alarm has the remedy.
-            return AlarmNotice.of(alarm).with(AlarmNotice.Severity.WARNING,
+            return AlarmNotice.of(alarm).withSeverityAndEffect(AlarmNotice.Severity.WARNING,
                     alarm.subject() + " is fenced: moves and backups wait");
         }
         String state = alarm.subject() + (unreachable ? " is unreachable: " : " fails requests: ");
         String objects = stranded.map(number -> Plural.count(number, "object")).orElse("its objects");
         return stranded.equals(Optional.of(0L))
-                ? AlarmNotice.of(alarm).with(AlarmNotice.Severity.WARNING, state + "moves and backups wait")
-                : AlarmNotice.of(alarm).with(AlarmNotice.Severity.CRITICAL,
+                ? AlarmNotice.of(alarm).withSeverityAndEffect(AlarmNotice.Severity.WARNING, state + "moves and backups wait")
+                : AlarmNotice.of(alarm).withSeverityAndEffect(AlarmNotice.Severity.CRITICAL,
                         state + objects + (unreachable ? " cannot be read" : " may be unreadable"));
     }
 
-    private List<Alarm> raised(ClusterStatus status, Optional<TierStatistics.Count> count) {
-        ServiceAlarms.look(status, engine.alarmBook());
-        List<Alarm> derived = Stream.of(unconfirmed(), masterKey(), targets.timelines().alarms().stream(),
-                count.stream().filter(counted -> counted.lostObjects() > 0).map(ActiveAlarms::lost))
+    private List<Alarm> collectAlarms(ClusterStatus status, Optional<TierStatistics.Count> count) {
+        ServiceAlarms.updateAlarms(status, engine.alarmBook());
+        List<Alarm> derived = Stream.of(recoveryKeyAlarms(), masterKeyAlarms(), targets.timelines().alarms().stream(),
+                count.stream().filter(counted -> counted.lostObjects() > 0).map(ActiveAlarms::lostObjectsAlarm))
                 .flatMap(alarms -> alarms).toList();
         return Stream.of(engine.alarmBook().sinceFirstSeen(derived).stream(),
                 status.damages().stream()
@@ -76,7 +76,7 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
                 engine.alarms().stream()).flatMap(alarms -> alarms).toList();
     }
 
-    private Stream<Alarm> masterKey() {
+    private Stream<Alarm> masterKeyAlarms() {
         if (keys.master().isStoredAsConfigured()) {
             return Stream.empty();
         }
@@ -86,7 +86,7 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
                 + ": spillway key master rotate", clock.instant(), 1));
     }
 
-    private Stream<Alarm> unconfirmed() {
+    private Stream<Alarm> recoveryKeyAlarms() {
         if (keys.dependsOnMasterKey() && !targets.list().isEmpty()) {
             return Stream.of(new Alarm("recovery key",
                     "There is none, so restoring objects with server-side encryption needs a copy of master.key."
@@ -100,7 +100,7 @@ public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, A
                         recovery.made(), 1));
     }
 
-    private static Alarm lost(TierStatistics.Count count) {
+    private static Alarm lostObjectsAlarm(TierStatistics.Count count) {
         return new Alarm("lost objects",
                 ("the bytes of %,d objects (%s) were lost with the former node; spillway object lost"
                         + " names them. If its disks still exist, bring them back first. Otherwise put the objects"

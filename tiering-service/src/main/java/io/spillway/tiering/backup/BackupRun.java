@@ -16,11 +16,11 @@ public record BackupRun(String id, String target, Instant begun, JobState state,
     private static final int MAX_FAILURES = 200;
 
     @Override
-    public BackupRun in(JobState next, Optional<String> why) {
+    public BackupRun withState(JobState next, Optional<String> why) {
         return new BackupRun(id, target, begun, next, why, sent, unchanged, bytes, failures, failedCheck);
     }
 
-    BackupRun with(BackupReport report, Optional<String> check) {
+    BackupRun withReport(BackupReport report, Optional<String> check) {
         return new BackupRun(id, target, begun, state, problem, report.sent(), report.unchanged(), report.bytes(),
                 report.failures().stream().limit(MAX_FAILURES).toList(), check);
     }

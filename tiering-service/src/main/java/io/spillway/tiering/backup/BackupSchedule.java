@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import org.slf4j.Logger;
@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackupSchedule {
     /** The delay after a failed backup, unless the backup interval is shorter. */
-    private static final Duration RETRY = Duration.ofHours(1);
-    private static final RowCodec<Instant> LAST = RowLayout.LAST_BACKUP.ofTime();
-    private static final RowCodec<Instant> SEEN = RowLayout.TARGET_SEEN.ofTime();
+    private static final Duration RETRY_DELAY = Duration.ofHours(1);
+    private static final RowCodec<Instant> LAST_BACKUP_PREFIX = RowLayout.LAST_BACKUP.ofTime();
+    private static final RowCodec<Instant> FIRST_SEEN_PREFIX = RowLayout.TARGET_SEEN.ofTime();
     private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
 
-    private final KeptTexts texts;
-    private final Duration every;
+    private final StateStore stateStore;
+    private final Duration interval;
     private final Clock clock;
     /** Targets that were first seen since the start. */
     private final Map<String, Instant> seen = new HashMap<>();
@@ -38,44 +38,44 @@ public final class BackupSchedule {
      *
      * @param last empty if there was none yet
      */
-    public record Turn(Optional<Instant> last, Instant next) {}
+    public record BackupTimes(Optional<Instant> last, Instant next) {}
 
-    public BackupSchedule(KeptTexts texts, Duration every, Clock clock) {
-        this.texts = texts;
-        this.every = every;
+    public BackupSchedule(StateStore stateStore, Duration interval, Clock clock) {
+        this.stateStore = stateStore;
+        this.interval = interval;
         this.clock = clock;
     }
 
-    private Optional<Instant> last(String target) {
-        return LAST.in(texts).find(target);
+    private Optional<Instant> lastBackup(String target) {
+        return LAST_BACKUP_PREFIX.in(stateStore).find(target);
     }
 
-    synchronized Instant seen(String target) {
-        return SEEN.in(texts).find(target).orElseGet(() -> seen.computeIfAbsent(target, _ -> {
-            keep(SEEN, target, now());
+    synchronized Instant firstSeen(String target) {
+        return FIRST_SEEN_PREFIX.in(stateStore).find(target).orElseGet(() -> seen.computeIfAbsent(target, _ -> {
+            saveTime(FIRST_SEEN_PREFIX, target, now());
             return now();
         }));
     }
 
     /** A new target's first backup is due after one interval, because moves back up their own metadata. */
-    public synchronized Turn of(String target) {
-        Optional<Instant> last = last(target);
-        Instant from = last.orElseGet(() -> seen(target));
+    public synchronized BackupTimes of(String target) {
+        Optional<Instant> last = lastBackup(target);
+        Instant from = last.orElseGet(() -> firstSeen(target));
         Instant now = now();
         // A time in the future comes from a clock that was set back, and is ignored.
-        Instant next = from.isAfter(now) ? now : from.plus(every);
+        Instant next = from.isAfter(now) ? now : from.plus(interval);
         Instant retry = retries.getOrDefault(target, next);
-        return new Turn(last, retry.isAfter(next) && !retry.isAfter(now.plus(RETRY)) ? retry : next);
+        return new BackupTimes(last, retry.isAfter(next) && !retry.isAfter(now.plus(RETRY_DELAY)) ? retry : next);
     }
 
     /** How old the last whole backup is; without one, how long the target is known. */
     synchronized Duration age(String target) {
-        return Duration.between(last(target).orElseGet(() -> seen(target)), now());
+        return Duration.between(lastBackup(target).orElseGet(() -> firstSeen(target)), now());
     }
 
     /** Makes a backup due at once, because the target's backups so far belong to another branch. */
     public synchronized void makeDue(String target) {
-        keep(last(target).isPresent() ? LAST : SEEN, target, now().minus(every));
+        saveTime(lastBackup(target).isPresent() ? LAST_BACKUP_PREFIX : FIRST_SEEN_PREFIX, target, now().minus(interval));
     }
 
     boolean isDue(String target) {
@@ -83,18 +83,18 @@ public final class BackupSchedule {
     }
 
     /** Records a complete backup, whether scheduled or manual. */
-    synchronized void made(String target, Instant begun) {
+    synchronized void recordSuccess(String target, Instant begun) {
         retries.remove(target);
-        keep(LAST, target, begun.truncatedTo(ChronoUnit.SECONDS));
+        saveTime(LAST_BACKUP_PREFIX, target, begun.truncatedTo(ChronoUnit.SECONDS));
     }
 
-    synchronized void failed(String target) {
-        retries.put(target, now().plus(every.compareTo(RETRY) < 0 ? every : RETRY));
+    synchronized void recordFailure(String target) {
+        retries.put(target, now().plus(interval.compareTo(RETRY_DELAY) < 0 ? interval : RETRY_DELAY));
     }
 
-    private void keep(RowCodec<Instant> rows, String target, Instant time) {
+    private void saveTime(RowCodec<Instant> rows, String target, Instant time) {
         try {
-            rows.in(texts).put(target, time);
+            rows.in(stateStore).put(target, time);
         } catch (ObjectStoreException e) {
             LOG.warn("Cannot store the backup time, so the next backup may run early: {}", e.toString());
         }

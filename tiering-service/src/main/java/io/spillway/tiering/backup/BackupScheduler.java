@@ -39,37 +39,37 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackupScheduler extends JobRunner<BackupRun> {
     private static final RowCodec<BackupRun> ROWS = RowLayout.BACKUP_JOB
-            .of((_, text) -> Cbor.parse(text, BackupRun.class), Cbor::text);
+            .of((_, text) -> Cbor.decodeBase64(text, BackupRun.class), Cbor::encodeBase64);
     /** Few jobs are kept, because each has a report with a line for every failed container. */
-    private static final int REMEMBERED = 16;
+    private static final int JOB_HISTORY_SIZE = 16;
     /** More queued backups to one target suggest a runaway script. */
-    private static final int WAITING = 4;
+    private static final int MAX_QUEUED_PER_TARGET = 4;
     private static final Duration LOOK = Duration.ofMinutes(1);
-    private static final Duration CLOSING = Duration.ofSeconds(4);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(4);
     private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
 
     private final TieringEngine engine;
     private final TargetRecords targets;
     private final BackupSchedule schedule;
     private final RestoreCheck check;
-    private final Stamps atStart;
+    private final Revisions atStart;
     private final Supplier<Object> settingsStamp;
     /** The revisions of settings and keys that were last backed up to each target. */
-    private final Map<String, Stamps> sent = new ConcurrentHashMap<>();
+    private final Map<String, Revisions> backedUpRevisions = new ConcurrentHashMap<>();
     private Optional<PeriodicTask> timer = Optional.empty();
     /** Holds, for each target, the thread that uploads changed settings. */
-    private final Map<String, Thread> sending = new ConcurrentHashMap<>();
+    private final Map<String, Thread> settingsThreads = new ConcurrentHashMap<>();
 
-    private record Stamps(Object settings, Object keys) {}
+    private record Revisions(Object settings, Object keys) {}
 
     /** @param settingsStamp changes with accounts, keys and policies */
     public BackupScheduler(TieringEngine engine, TargetRecords targets, BackupSchedule schedule, RestoreCheck check,
             Supplier<Object> settingsStamp, Host host) {
-        super("backup", ROWS, REMEMBERED, host);
+        super("backup", ROWS, JOB_HISTORY_SIZE, host);
         this.check = check;
         this.settingsStamp = settingsStamp;
         // The last change before the start may have reached no target, so this equals no stamp of the settings.
-        this.atStart = new Stamps(new Object(), check.keyStamp());
+        this.atStart = new Revisions(new Object(), check.keyStamp());
         this.engine = engine;
         this.targets = targets;
         this.schedule = schedule;
@@ -85,70 +85,70 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
     /** Begins the backups that are due now, where none is under way. */
     public void runDue() throws TierException {
         List<String> ours = targets.list().stream()
-                .filter(target -> engine.isOurTurn() && !TargetRequest.isReadOnly(target.settings()))
+                .filter(target -> engine.isRootLeader() && !TargetRequest.isReadOnly(target.settings()))
                 .map(TargetRecord::name).toList();
-        check.forgetAllBut(ours);
+        check.clearAlarmsExcept(ours);
         for (String target : ours) {
-            runIfDue(target, stamps());
+            runIfDue(target, currentRevisions());
         }
     }
 
-    private synchronized void runIfDue(String target, Stamps now) throws TierException {
-        if (!isStarted() || waiting(target) > 0 || isBusy(target)) {
+    private synchronized void runIfDue(String target, Revisions now) throws TierException {
+        if (!isStarted() || countActive(target) > 0 || isBusy(target)) {
             return;
         }
         if (schedule.isDue(target)) {
             BackupRun _ = begin(target);
-        } else if (!now.equals(sent.getOrDefault(target, atStart))) {
-            sending.computeIfAbsent(target,
+        } else if (!now.equals(backedUpRevisions.getOrDefault(target, atStart))) {
+            settingsThreads.computeIfAbsent(target,
                     _ -> Thread.ofPlatform().daemon().name("settings backup").unstarted(() -> sendSettings(target)))
                     .start();
         }
     }
 
-    private long waiting(String target) {
+    private long countActive(String target) {
         return list().stream().filter(job -> job.target().equals(target) && job.state().isActive()).count();
     }
 
     private boolean isBusy(String target) {
-        return sending.containsKey(target) || runs().stream().anyMatch(run -> run.job().target().equals(target));
+        return settingsThreads.containsKey(target) || runs().stream().anyMatch(run -> run.job().target().equals(target));
     }
 
-    private Stamps stamps() {
-        return new Stamps(settingsStamp.get(), check.keyStamp());
+    private Revisions currentRevisions() {
+        return new Revisions(settingsStamp.get(), check.keyStamp());
     }
 
     /** A restore must not bring back a key that was revoked hours ago. */
     private void sendSettings(String target) {
-        Stamps now = stamps();
-        Stamps before = sent.getOrDefault(target, atStart);
+        Revisions now = currentRevisions();
+        Revisions before = backedUpRevisions.getOrDefault(target, atStart);
         try {
             if (!before.keys().equals(now.keys())) {
                 check.repairKeys(target);
             }
             engine.backUpSettings(target);
-            sent.put(target, now);
+            backedUpRevisions.put(target, now);
         } catch (CloudException | IOException | ObjectStoreException e) {
             // A failing target has its own alarm.
             LOG.debug("changed settings were not backed up to target {}; retrying in a minute: {}", target,
                     e.getMessage());
         } finally {
-            sending.remove(target);
+            settingsThreads.remove(target);
         }
     }
 
     /** When a target last held all that a restore needs; empty if it has never passed that check. */
     public Optional<Instant> lastCheck(String target) {
-        return check.passed(target);
+        return check.lastPassedAt(target);
     }
 
     /** Returns the time since the last successful restore check, or since the target was first seen. */
     public Duration checkAge(String target) {
-        return Duration.between(lastCheck(target).orElseGet(() -> schedule.seen(target)), host().clock().instant());
+        return Duration.between(lastCheck(target).orElseGet(() -> schedule.firstSeen(target)), host().clock().instant());
     }
 
     /** When a target had its last backup, and has its next one. */
-    public BackupSchedule.Turn turn(String target) {
+    public BackupSchedule.BackupTimes backupTimes(String target) {
         return schedule.of(target);
     }
 
@@ -164,9 +164,9 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
                     ? target + " is a pair of targets; each has its own backups, so name one of them"
                     : "there is no target \"" + target + "\"; see spillway target list");
         }
-        if (waiting(target) >= WAITING) {
+        if (countActive(target) >= MAX_QUEUED_PER_TARGET) {
             throw new TierException(
-                    WAITING + " backups to target " + target + " are waiting already; try again when some are over");
+                    MAX_QUEUED_PER_TARGET + " backups to target " + target + " are waiting already; try again when some are over");
         }
         try {
             return add(new BackupRun(UUID.randomUUID().toString(), target, host().clock().instant(), JobState.RUNNING,
@@ -177,62 +177,62 @@ public final class BackupScheduler extends JobRunner<BackupRun> {
     }
 
     @Override
-    protected boolean admits(BackupRun job) {
+    protected boolean mayStart(BackupRun job) {
         return !isBusy(job.target());
     }
 
     @Override
-    protected boolean interrupts() {
+    protected boolean interruptsOnStop() {
         return !isStarted();
     }
 
     /** Only a result that cannot be stored is retried here. The schedule repeats a backup that has failed. */
     @Override
-    protected boolean retries(JobRun<BackupRun> run, Exception failure) {
+    protected boolean shouldRetry(JobRun<BackupRun> run, Exception failure) {
         return failure instanceof ObjectStoreException;
     }
 
     @Override
-    protected PeriodicTask.Work steps(JobRun<BackupRun> run) {
+    protected PeriodicTask.Work createStep(JobRun<BackupRun> run) {
         return () -> backUp(run, run.job().target());
     }
 
     private void backUp(JobRun<BackupRun> run, String target) throws TierException, ObjectStoreException {
         Instant now = host().clock().instant();
-        Stamps stamps = stamps();
+        Revisions stamps = currentRevisions();
         BackupReport report;
         Optional<String> failedCheck;
         boolean complete = false;
         try (var _ = TransferMeters.NODE.of(new TransferId(TransferId.Kind.BACKUP, target, run.job().id()))
                 .begin(Work.Point.UPLOAD)) {
             report = engine.backUp(target, soFar -> {
-                run.throttle().check();
-                run.report(job -> job.with(soFar, Optional.empty()));
+                run.throttle().throwIfStopped();
+                run.report(job -> job.withReport(soFar, Optional.empty()));
             }).orElseThrow(() -> new TierException(
                     "target " + target + " cannot be opened now; spillway target list shows why"));
-            complete = report.complete();
+            complete = report.isComplete();
             failedCheck = complete ? check.run(target, now) : Optional.empty();
         } finally {
             if (complete) {
-                schedule.made(target, now);
+                schedule.recordSuccess(target, now);
             } else {
-                schedule.failed(target);
+                schedule.recordFailure(target);
             }
         }
         if (complete && failedCheck.isEmpty()) {
-            sent.put(target, stamps);
+            backedUpRevisions.put(target, stamps);
         }
-        run.checkpoint(job -> job.with(report, failedCheck).in(JobState.DONE,
-                report.problem().filter(_ -> report.end() instanceof BackupReport.End.Stopped)));
+        run.checkpoint(job -> job.withReport(report, failedCheck).withState(JobState.DONE,
+                report.problem().filter(_ -> report.end() instanceof BackupReport.Outcome.Stopped)));
     }
 
     @Override
     public synchronized void close() {
         timer.ifPresent(PeriodicTask::close);
         timer = Optional.empty();
-        long end = System.nanoTime() + CLOSING.toNanos();
-        sending.values().forEach(Thread::interrupt);
+        long end = System.nanoTime() + SHUTDOWN_TIMEOUT.toNanos();
+        settingsThreads.values().forEach(Thread::interrupt);
         super.close();
-        Ticker.SYSTEM.await(() -> sending.isEmpty() ? 0 : end - System.nanoTime());
+        Ticker.SYSTEM.await(() -> settingsThreads.isEmpty() ? 0 : end - System.nanoTime());
     }
 }

@@ -12,7 +12,7 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.keys.AccountKeys;
@@ -24,23 +24,23 @@ import io.spillway.tiering.target.OpenTargets;
  * or replaced each bucket's backup, and relies on the audit's listings for the packs.
  */
 public final class RestoreCheck {
-    private static final RowCodec<Instant> PASSED = RowLayout.RESTORE_CHECK.ofTime();
+    private static final RowCodec<Instant> LAST_PASSED_PREFIX = RowLayout.RESTORE_CHECK.ofTime();
 
     private final TieringEngine engine;
     private final OpenTargets targets;
     private final AccountKeys keys;
-    private final KeptTexts texts;
+    private final StateStore stateStore;
     private final FormatLevels levels;
     /** Stands in for the directory until the upgrade is finished. */
-    private final KeptTexts unstored = new KeptTexts.InMemoryTexts();
+    private final StateStore unstored = new StateStore.InMemoryStateStore();
     private final Set<String> alarmed = ConcurrentHashMap.newKeySet();
 
-    public RestoreCheck(TieringEngine engine, OpenTargets targets, AccountKeys keys, KeptTexts texts,
+    public RestoreCheck(TieringEngine engine, OpenTargets targets, AccountKeys keys, StateStore stateStore,
             FormatLevels levels) {
         this.engine = engine;
         this.targets = targets;
         this.keys = keys;
-        this.texts = texts;
+        this.stateStore = stateStore;
         this.levels = levels;
     }
 
@@ -49,9 +49,9 @@ public final class RestoreCheck {
         Optional<String> problem;
         try {
             repairKeys(target);
-            problem = problem(target);
+            problem = findProblem(target);
             if (problem.isEmpty()) {
-                PASSED.in(levels.current().isAtLeast(FormatLevel.V25) ? texts : unstored).put(target,
+                LAST_PASSED_PREFIX.in(levels.current().isAtLeast(FormatLevel.V25) ? stateStore : unstored).put(target,
                         begun.truncatedTo(ChronoUnit.SECONDS));
             }
         } catch (CloudException | IOException | ObjectStoreException e) {
@@ -67,7 +67,7 @@ public final class RestoreCheck {
     }
 
     void repairKeys(String target) throws CloudException, IOException {
-        targets.keys(target).orElseThrow(() -> new IOException("the target was removed")).bringAll();
+        targets.keys(target).orElseThrow(() -> new IOException("the target was removed")).syncAllKeys();
     }
 
     /**
@@ -77,10 +77,10 @@ public final class RestoreCheck {
         return List.of(keys.recovery(), keys.destroyedAtEitherSite());
     }
 
-    private Optional<String> problem(String target) throws ObjectStoreException {
-        if (!keys.damaged().isEmpty()) {
+    private Optional<String> findProblem(String target) throws ObjectStoreException {
+        if (!keys.damagedFiles().isEmpty()) {
             return Optional.of(
-                    "the key file " + keys.damaged().getFirst() + " is damaged, so its copy there cannot be verified");
+                    "the key file " + keys.damagedFiles().getFirst() + " is damaged, so its copy there cannot be verified");
         }
         if (keys.recovery().isEmpty() && targets.anyEncrypted()) {
             return Optional.of("the file of the recovery key is missing, so no copy of a key can be verified");
@@ -91,12 +91,12 @@ public final class RestoreCheck {
     }
 
     /** When the last check began that the target passed. */
-    Optional<Instant> passed(String target) {
-        return PASSED.in(texts).find(target).or(() -> PASSED.in(unstored).find(target));
+    Optional<Instant> lastPassedAt(String target) {
+        return LAST_PASSED_PREFIX.in(stateStore).find(target).or(() -> LAST_PASSED_PREFIX.in(unstored).find(target));
     }
 
     /** Ends the alarms of targets that this node no longer backs up to. */
-    void forgetAllBut(List<String> current) {
+    void clearAlarmsExcept(List<String> current) {
         alarmed.stream().filter(target -> !current.contains(target)).forEach(this::clear);
     }
 

@@ -18,10 +18,10 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.bill.Bill;
 import io.spillway.policy.bill.Bill.RuleBill;
-import io.spillway.policy.bill.Room;
-import io.spillway.policy.bill.Terms;
-import io.spillway.policy.bill.Terms.Growth;
-import io.spillway.policy.bill.Worth;
+import io.spillway.policy.bill.DiskFullForecast;
+import io.spillway.policy.bill.BillingTerms;
+import io.spillway.policy.bill.BillingTerms.Growth;
+import io.spillway.policy.bill.BreakEven;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.scope.Scope;
 import io.spillway.tier.plan.PolicyBill;
@@ -38,57 +38,57 @@ import io.spillway.tiering.target.OpenTargets;
 /** Estimates the cost of proposed and active policies over the current objects. */
 public final class CostEstimates implements AutoCloseable {
     /** An older forecast of the active policies is recomputed on the next request. */
-    private static final Duration FRESH = Duration.ofMinutes(15);
+    private static final Duration MAX_OUTLOOK_AGE = Duration.ofMinutes(15);
     /** A new appliance changes quickly, and takes no time to scan. */
-    private static final int FEW = 100_000;
-    private static final Duration FRESH_OF_FEW = Duration.ofMinutes(1);
+    private static final int SMALL_STORE_OBJECTS = 100_000;
+    private static final Duration SMALL_STORE_OUTLOOK_AGE = Duration.ofMinutes(1);
 
     private final PolicyRegistry policies;
     private final RunConditions conditions;
     private final Candidates candidates;
     private final PriceCatalog prices;
     private final OpenTargets targets;
-    private final LongSupplier free;
+    private final LongSupplier freeBytes;
     private final Clock clock;
-    private final BackgroundScans<Subject, Bill> reads;
+    private final BackgroundScans<Subject, Bill> scans;
     /** Forecasts have their own scans, so that other estimates do not evict them. */
     private final BackgroundScans<Subject, Bill> outlooks;
-    private Optional<Made> outlook = Optional.empty();
+    private Optional<EstimateJob> outlook = Optional.empty();
     /** The price revision and policy versions from which the forecast was computed. */
-    private List<String> foreseen = List.of();
+    private List<String> outlookInputs = List.of();
 
     /** The policy and assumptions of an estimate. */
-    public record Subject(String policy, Terms terms) {}
+    public record Subject(String policy, BillingTerms terms) {}
 
     /** A cost estimate and its progress. */
-    public record Made(String id, Subject subject, State<Bill> state) {}
+    public record EstimateJob(String id, Subject subject, State<Bill> state) {}
 
     /**
-     * @param free the free bytes on local disks
-     * @param turn see {@link BackgroundScans}
+     * @param freeBytes the free bytes on local disks
+     * @param scanLock see {@link BackgroundScans}
      */
     public CostEstimates(PolicyRegistry policies, PriceCatalog prices, OpenTargets targets, RunConditions conditions,
-            Candidates candidates, LongSupplier free, Clock clock, Lock turn) {
+            Candidates candidates, LongSupplier freeBytes, Clock clock, Lock scanLock) {
         this.targets = targets;
         this.policies = policies;
         this.conditions = conditions;
         this.candidates = candidates;
         this.prices = prices;
-        this.free = free;
+        this.freeBytes = freeBytes;
         this.clock = clock;
-        this.reads = new BackgroundScans<>("policy-bill", turn);
-        this.outlooks = new BackgroundScans<>("policy-outlook", turn);
+        this.scans = new BackgroundScans<>("policy-bill", scanLock);
+        this.outlooks = new BackgroundScans<>("policy-outlook", scanLock);
     }
 
     /** Starts estimating a policy's text, which may name targets that do not exist yet. */
-    public Made begin(NamespaceName namespace, String text, BillRequest request) throws TierException {
-        Terms terms = terms(request);
+    public EstimateJob begin(NamespaceName namespace, String text, BillRequest request) throws TierException {
+        BillingTerms terms = terms(request);
         return switch (policies.check(namespace, text, request.targets().keySet(),
-                Worth.of(terms.targets(), terms.here(), terms
+                BreakEven.of(terms.targets(), terms.sourceTariff(), terms
                         .layout()))) {
             case CheckResult.Accepted(var policy) -> {
-                Terms own = terms.inOneCurrency(targetsOf(Stream.of(policy))).comparing(request.market(prices.books()));
-                yield begin(reads, List.of(PolicyBill.of(candidates, policies.unregistered(policy), own)),
+                BillingTerms own = terms.inOneCurrency(targetsOf(Stream.of(policy))).withMarket(request.providerTariffs(prices.books()));
+                yield begin(scans, List.of(PolicyBill.of(candidates, policies.previewVersion(policy), own)),
                         policy.name(),
                         own);
             }
@@ -104,78 +104,78 @@ public final class CostEstimates implements AutoCloseable {
                 policy.protect().target().stream())).toList();
     }
 
-    public void forget(String id) {
-        reads.forget(id);
+    public void cancel(String id) {
+        scans.cancel(id);
     }
 
-    public Optional<Made> find(String id) {
-        return reads.find(id).map(CostEstimates::made);
+    public Optional<EstimateJob> find(String id) {
+        return scans.find(id).map(CostEstimates::toJob);
     }
 
     /**
      * Forecasts the active policies' moves and cost at the recent growth rate. The call that starts a refresh returns
      * the previous forecast, if its inputs are unchanged.
      */
-    public synchronized Made outlook() throws TierException {
-        Optional<Made> latest = outlook.flatMap(made -> outlooks.find(made.id())).map(CostEstimates::made);
+    public synchronized EstimateJob outlook() throws TierException {
+        Optional<EstimateJob> latest = outlook.flatMap(job -> outlooks.find(job.id())).map(CostEstimates::toJob);
         List<String> now = Stream
                 .concat(Stream.of(prices.entered().revision()),
                         policies.running().stream().map(version -> version.policy().name() + " " + version.number()))
                 .toList();
-        boolean isOld = latest.isEmpty() || !foreseen.equals(now) || latest.get().state() instanceof State.Failed
+        boolean isOld = latest.isEmpty() || !outlookInputs.equals(now) || latest.get().state() instanceof State.Failed
                 || Duration.between(latest.get().subject().terms().from(), clock.instant())
-                        .compareTo(latest.get().state() instanceof State.Done<Bill>(Bill bill) && bill.objects() < FEW
-                                ? FRESH_OF_FEW
-                                : FRESH) > 0;
-        if (isOld && latest.filter(made -> made.state() instanceof State.Looking).isEmpty()) {
-            Terms terms = terms(new BillRequest(Map.of(), Optional.empty(), 0, new Growth.AsLately(), Optional.empty(),
+                        .compareTo(latest.get().state() instanceof State.Done<Bill>(Bill bill) && bill.objects() < SMALL_STORE_OBJECTS
+                                ? SMALL_STORE_OUTLOOK_AGE
+                                : MAX_OUTLOOK_AGE) > 0;
+        if (isOld && latest.filter(job -> job.state() instanceof State.Running).isEmpty()) {
+            BillingTerms terms = terms(new BillRequest(Map.of(), Optional.empty(), 0, new Growth.RecentTrend(), Optional.empty(),
                     Optional.empty(), 0))
                     .inOneCurrency(targetsOf(policies.running().stream().map(PolicyVersion::policy)));
-            Made next = begin(outlooks, everything(terms), "", terms);
+            EstimateJob next = begin(outlooks, billsForAllBuckets(terms), "", terms);
             outlook = Optional.of(next);
-            Optional<Made> former = latest.filter(made -> made.state() instanceof State.Done && foreseen.equals(now));
-            foreseen = now;
+            Optional<EstimateJob> former = latest.filter(job -> job.state() instanceof State.Done && outlookInputs.equals(now));
+            outlookInputs = now;
             return former.orElse(next);
         }
         return latest.orElseThrow();
     }
 
     /** Covers the active policies and also buckets without one, whose growth fills the disks too. */
-    private List<PolicyBill> everything(Terms terms) {
+    private List<PolicyBill> billsForAllBuckets(BillingTerms terms) {
         List<PolicyVersion> inForce = policies.running().stream()
-                .filter(version -> !version.policy().applies().beside()).toList();
+                .filter(version -> !version.policy().applies().capacityOverlay()).toList();
         List<PolicyBill> bills = new ArrayList<>(inForce.stream().map(version -> PolicyBill.of(candidates, version,
                 terms)).toList());
         bills.add(new PolicyBill(candidates, container -> inForce.stream().noneMatch(
                 version -> GovernedContainers.governs(version, container)),
-                Policy.holding("none", Scope.EVERYTHING, Optional.empty(), /* strict= */ false),
+                Policy.holdAll("none", Scope.EVERYTHING, Optional.empty(), /* strict= */ false),
                 terms));
-        policies.running().stream().filter(version -> version.policy().applies().beside())
+        policies.running().stream().filter(version -> version.policy().applies().capacityOverlay())
                 .forEach(version -> bills.add(PolicyBill.of(candidates, version, terms)));
         return bills;
     }
 
     /** Predicts when the disks will be full, from a result of {@link #outlook}. */
-    public Room room(Made made, Bill bill) {
-        return Room.of(bill, made.subject().terms().from(), free.getAsLong());
+    public DiskFullForecast capacityForecast(EstimateJob job, Bill bill) {
+        return DiskFullForecast.of(bill, job.subject().terms().from(), freeBytes.getAsLong());
     }
 
-    private Terms terms(BillRequest request) throws TierException {
+    private BillingTerms terms(BillRequest request) throws TierException {
         return conditions.terms(request, clock.instant());
     }
 
-    private Made begin(BackgroundScans<Subject, Bill> reads, List<PolicyBill> bills, String name, Terms terms) {
-        return made(reads.begin(new Subject(name, terms), course -> {
+    private EstimateJob begin(BackgroundScans<Subject, Bill> scans, List<PolicyBill> bills, String name, BillingTerms terms) {
+        return toJob(scans.begin(new Subject(name, terms), course -> {
             List<Bill> done = new ArrayList<>();
             long before = 0;
             for (PolicyBill bill : bills) {
-                Bill one = bill.with(conditions.of(bill.policy(), terms))
-                        .make(new Part(course, before, bills.size() == 1));
-                done.add(bills.size() > 1 && bill.policy().applies().beside() ? movesOnly(bill.policy(), one) : one);
+                Bill one = bill.withTerms(conditions.of(bill.policy(), terms))
+                        .calculate(new PartProgress(course, before, bills.size() == 1));
+                done.add(bills.size() > 1 && bill.policy().applies().capacityOverlay() ? movesOnly(bill.policy(), one) : one);
                 before += done.getLast().objects();
             }
-            Bill whole = Bill.joined(done);
-            return whole.with(compressed(whole));
+            Bill whole = Bill.combine(done);
+            return whole.withWarnings(compressionNotes(whole));
         }));
     }
 
@@ -183,7 +183,7 @@ public final class CostEstimates implements AutoCloseable {
     private static Bill movesOnly(Policy capacity, Bill bill) {
         return new Bill(0, 0, 0, bill.total(), bill.rules(), bill.weeks(), bill.warnings(), bill.protection(),
                 List.of(), bill.prognosis())
-                .with(bill.weeks().isEmpty()
+                .withWarnings(bill.weeks().isEmpty()
                         ? List.of()
                         : List.of("an object that both policy " + capacity.name()
                                 + " and its bucket's policy would move counts twice, so the cost may be lower and the disks full sooner"));
@@ -193,7 +193,7 @@ public final class CostEstimates implements AutoCloseable {
      * Returns notes on each target's observed compression. Estimates use uncompressed sizes, because future ratios are
      * unknown.
      */
-    private List<String> compressed(Bill bill) {
+    private List<String> compressionNotes(Bill bill) {
         List<String> notes = new ArrayList<>();
         bill.rules().stream().filter(rule -> rule.action() instanceof Action.Tier).map(RuleBill::target).distinct()
                 .flatMap(target -> TargetRecords.members(target).stream()).distinct()
@@ -213,32 +213,32 @@ public final class CostEstimates implements AutoCloseable {
      * @param before the objects scanned by the earlier ones
      * @param alone whether it is the only one
      */
-    private record Part(BackgroundScans.Course<Bill> whole, long before, boolean alone) implements PolicyBill.Course {
+    private record PartProgress(BackgroundScans.ScanProgress<Bill> whole, long before, boolean alone) implements PolicyBill.ProgressListener {
         @Override
-        public void looked(long objects) {
-            whole.looked(before + objects);
+        public void onProgress(long objects) {
+            whole.reportScanned(before + objects);
         }
 
         @Override
-        public void estimated(Bill bill) {
+        public void onEstimate(Bill bill) {
             if (alone) {
-                whole.estimated(bill);
+                whole.reportEstimate(bill);
             }
         }
 
         @Override
-        public boolean goesOn() {
-            return whole.goesOn();
+        public boolean shouldContinue() {
+            return whole.shouldContinue();
         }
     }
 
-    private static Made made(BackgroundScans.Read<Subject, Bill> read) {
-        return new Made(read.id(), read.subject(), read.state());
+    private static EstimateJob toJob(BackgroundScans.ScanJob<Subject, Bill> read) {
+        return new EstimateJob(read.id(), read.subject(), read.state());
     }
 
     @Override
     public void close() {
-        reads.close();
+        scans.close();
         outlooks.close();
     }
 }

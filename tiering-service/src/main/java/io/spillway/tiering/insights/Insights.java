@@ -18,16 +18,16 @@ import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Outline;
 import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tiering.policy.BackgroundScans;
-import io.spillway.tiering.policy.BackgroundScans.Course;
+import io.spillway.tiering.policy.BackgroundScans.ScanProgress;
 import io.spillway.tiering.policy.BackgroundScans.State;
 
 /** Scans current objects in the background on demand, and caches their histograms. */
 public final class Insights implements AutoCloseable {
 
     /** A report stays fresh for this many times its scan's duration, so small stores are always current. */
-    private static final int REST_FACTOR = 100;
-    private static final Duration SHORTEST_REST = Duration.ofSeconds(5);
-    private static final Duration LONGEST_REST = Duration.ofMinutes(15);
+    private static final int TTL_FACTOR = 100;
+    private static final Duration MIN_TTL = Duration.ofSeconds(5);
+    private static final Duration MAX_TTL = Duration.ofMinutes(15);
 
     /**
      * The result of a scan.
@@ -51,11 +51,11 @@ public final class Insights implements AutoCloseable {
 
     private record Scan(String id, Optional<Report> previous) {}
 
-    /** @param turn see {@link BackgroundScans} */
-    public Insights(Candidates candidates, Clock clock, Lock turn) {
+    /** @param scanLock see {@link BackgroundScans} */
+    public Insights(Candidates candidates, Clock clock, Lock scanLock) {
         this.candidates = candidates;
         this.clock = clock;
-        this.scans = new BackgroundScans<>("insights", turn);
+        this.scans = new BackgroundScans<>("insights", scanLock);
     }
 
     /** Returns the report of one bucket or all. During a scan, the previous report is the estimate. A failure is returned once, then retried. */
@@ -63,61 +63,61 @@ public final class Insights implements AutoCloseable {
         latest.values().removeIf(scan -> scans.find(scan.id()).isEmpty());
         Scan scan = latest.get(selection);
         if (scan == null) {
-            return begin(selection, Optional.empty());
+            return startScan(selection, Optional.empty());
         }
         State<Report> state = scans.find(scan.id()).orElseThrow().state();
         return switch (state) {
-            case State.Looking<Report> running -> new State.Looking<>(running.objects(), scan.previous());
+            case State.Running<Report> running -> new State.Running<>(running.objects(), scan.previous());
             case State.Done<Report>(Report report) when clock.instant().isBefore(report.expires()) -> state;
             case State.Done<Report>(Report report) -> {
-                scans.forget(scan.id());
-                yield begin(selection, Optional.of(report));
+                scans.cancel(scan.id());
+                yield startScan(selection, Optional.of(report));
             }
             case State.Failed<Report> _ -> {
-                scans.forget(scan.id());
+                scans.cancel(scan.id());
                 yield state;
             }
         };
     }
 
-    private State<Report> begin(Selection selection, Optional<Report> previous) {
-        latest.put(selection, new Scan(scans.begin(selection, course -> scan(selection, course)).id(), previous));
-        return new State.Looking<>(0, previous);
+    private State<Report> startScan(Selection selection, Optional<Report> previous) {
+        latest.put(selection, new Scan(scans.begin(selection, progress -> scan(selection, progress)).id(), previous));
+        return new State.Running<>(0, previous);
     }
 
-    private Report scan(Selection selection, Course<Report> course) throws ObjectStoreException {
+    private Report scan(Selection selection, ScanProgress<Report> progress) throws ObjectStoreException {
         Instant start = clock.instant();
         Distribution distribution = new Distribution(start);
-        List<String> problems = pass(selection, distribution, course);
+        List<String> problems = scanBuckets(selection, distribution, progress);
         if (!distribution.isExact()) {
             distribution = distribution.secondPass();
-            problems = pass(selection, distribution, course);
+            problems = scanBuckets(selection, distribution, progress);
         }
         Instant end = clock.instant();
-        long rest = Math.clamp(Duration.between(start, end).toMillis() * REST_FACTOR, SHORTEST_REST.toMillis(),
-                LONGEST_REST.toMillis());
-        return new Report(start, end.plusMillis(rest), distribution.histograms(), problems);
+        long ttlMillis = Math.clamp(Duration.between(start, end).toMillis() * TTL_FACTOR, MIN_TTL.toMillis(),
+                MAX_TTL.toMillis());
+        return new Report(start, end.plusMillis(ttlMillis), distribution.histograms(), problems);
     }
 
     /** Skips unreadable buckets, and returns the reasons. */
-    private List<String> pass(Selection selection, Distribution distribution, Course<Report> course)
+    private List<String> scanBuckets(Selection selection, Distribution distribution, ScanProgress<Report> progress)
             throws ObjectStoreException {
         List<String> problems = new ArrayList<>();
         AtomicLong scanned = new AtomicLong();
-        GovernedContainers.each(candidates, selection::includes, Optional.empty(),
+        GovernedContainers.forEach(candidates, selection::includes, Optional.empty(),
                 entry -> {
                     try {
                         for (Candidates.Outlines part : candidates.outlines(entry.ref())) {
                             for (List<Outline> page = part.next(); !page.isEmpty()
-                                    && course.goesOn(); page = part.next()) {
+                                    && progress.shouldContinue(); page = part.next()) {
                                 page.forEach(object -> distribution.add(entry.name().value(), object));
-                                course.looked(scanned.addAndGet(page.size()));
+                                progress.reportScanned(scanned.addAndGet(page.size()));
                             }
                         }
                     } catch (ObjectStoreException e) {
                         problems.add("bucket " + entry.name() + " could not be read completely: " + e.getMessage());
                     }
-                    return course.goesOn();
+                    return progress.shouldContinue();
                 });
         return problems;
     }

@@ -21,7 +21,7 @@ import io.spillway.tiering.insights.Histogram.Bar;
 final class Ranking<K> {
 
     private static final int CAPACITY = 2048;
-    private static final int SHOWN = 8;
+    private static final int MAX_BARS = 8;
 
     private static final class Group {
         private final Map<String, Amount> places = new TreeMap<>();
@@ -71,7 +71,7 @@ final class Ranking<K> {
         List<Bar> bars = new ArrayList<>();
         Map<String, Amount> others = new TreeMap<>(rest);
         for (Map.Entry<K, Group> group : ranked()) {
-            if (bars.size() < SHOWN) {
+            if (bars.size() < MAX_BARS) {
                 bars.add(describe.apply(group.getKey(), group.getValue().places));
             } else {
                 group.getValue().places.forEach((place, amount) -> others.merge(place, amount, Amount::plus));

@@ -14,9 +14,9 @@ import io.spillway.cluster.api.transition.Candidates;
 public record Suggestions(List<Alternative> alternatives, List<String> reasons, double readRate) {
     private static final List<String> NAMES = List.of("eager", "balanced", "cautious");
     /** Small objects stay while they hold no more than this share of the bytes: moving them frees little, and slows many reads. */
-    private static final double NEGLIGIBLE = 0.01;
+    private static final double NEGLIGIBLE_SHARE = 0.01;
     /** The first bar of a month or more. */
-    private static final int MONTH = 2;
+    private static final int MONTH_BAR = 2;
 
     /** @param bytes that have been idle for that long today */
     public record Alternative(String name, String condition, long bytes, String text) {}
@@ -30,26 +30,26 @@ public record Suggestions(List<Alternative> alternatives, List<String> reasons, 
         List<String> reasons = new ArrayList<>();
 
         // The longest idle time that still frees half of the bucket, with one alternative on either side.
-        int balanced = archive ? MONTH + 1 : MONTH;
-        while (balanced + 1 < Ranges.DAYS.size() && 2 * from(idle, balanced + 1).bytes() >= total) {
+        int balanced = archive ? MONTH_BAR + 1 : MONTH_BAR;
+        while (balanced + 1 < Ranges.DAYS.size() && 2 * totalFromBar(idle, balanced + 1).bytes() >= total) {
             balanced++;
         }
         reasons.add("%.0f%% of the bytes have not been read or written for %s."
-                .formatted(100.0 * from(idle, balanced).bytes() / total, Ranges.DAYS.get(balanced - 1).label()));
+                .formatted(100.0 * totalFromBar(idle, balanced).bytes() / total, Ranges.DAYS.get(balanced - 1).label()));
 
         int large = 0;
         while (large < Ranges.BYTES.size() && Ranges.BYTES.get(large).value() <= 1 << 20
-                && total - from(sizes, large + 1).bytes() <= NEGLIGIBLE * total) {
+                && total - totalFromBar(sizes, large + 1).bytes() <= NEGLIGIBLE_SHARE * total) {
             large++;
         }
-        long small = sizes.total().objects() - from(sizes, large).objects();
+        long small = sizes.total().objects() - totalFromBar(sizes, large).objects();
         if (small > 0) {
             reasons.add("Objects under %s stay local: they are %,d of %,d, and hold at most 1%% of the bytes."
                     .formatted(Ranges.BYTES.get(large - 1).label(), small, sizes.total().objects()));
         }
 
-        long old = from(histogram(report, "age"), MONTH).bytes();
-        long read = Math.max(0, old - from(idle, MONTH).bytes());
+        long old = totalFromBar(histogram(report, "age"), MONTH_BAR).bytes();
+        long read = Math.max(0, old - totalFromBar(idle, MONTH_BAR).bytes());
         double readRate = read == 0 ? 0 : (double) read / old;
         reasons.add(read == 0
                 ? "No read of an object older than 30 days is recorded for the last 30 days, so the bills assume none."
@@ -64,7 +64,7 @@ public record Suggestions(List<Alternative> alternatives, List<String> reasons, 
             int bar = balanced - 1 + alternatives.size();
             String condition = "object.idle > " + Ranges.DAYS.get(bar - 1).literal()
                     + (small == 0 ? "" : " && object.size >= " + Ranges.BYTES.get(large - 1).literal());
-            alternatives.add(new Alternative(name, condition, from(idle, bar).bytes(),
+            alternatives.add(new Alternative(name, condition, totalFromBar(idle, bar).bytes(),
                     text(policy, bucket, condition, target, read > 0 && !archive)));
         }
         return new Suggestions(alternatives, reasons, readRate);
@@ -80,7 +80,7 @@ public record Suggestions(List<Alternative> alternatives, List<String> reasons, 
                   - name: tier idle objects
                     when: %s
                     then: { tier: "%s" }
-                """.formatted(policy, NamespaceName.local(bucket.account().value()), bucket.name().local(), condition,
+                """.formatted(policy, NamespaceName.local(bucket.account().value()), bucket.name().localName(), condition,
                 target)
                 + (recalls ? """
                           - name: recall hot objects
@@ -93,7 +93,7 @@ public record Suggestions(List<Alternative> alternatives, List<String> reasons, 
         return report.histograms().stream().filter(one -> one.dimension().equals(dimension)).findFirst().orElseThrow();
     }
 
-    private static Histogram.Amount from(Histogram histogram, int bar) {
+    private static Histogram.Amount totalFromBar(Histogram histogram, int bar) {
         return new Histogram(histogram.dimension(), histogram.bars().subList(bar, histogram.bars().size())).total();
     }
 }

@@ -33,16 +33,16 @@ import io.spillway.tiering.keys.TargetKeys.Encryption;
  *
  * @param owners the owner of each key
  * @param destroyed the IDs of shredded accounts' keys
- * @param there whether this target itself is encrypted; it may also hold keys for other targets
+ * @param targetEncryption whether this target itself is encrypted; it may also hold keys for other targets
  */
 public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String> owners, Set<String> destroyed,
-        Encryption there)
+        Encryption targetEncryption)
         implements
             EncryptionKeys {
-    private static final int PAGE = 1000;
+    private static final int PAGE_SIZE = 1000;
 
     /** What a restore does if the target holds keys but no recovery key is given. */
-    public enum Missing {
+    public enum MissingKeyPolicy {
         REFUSED,
         /** The restore proceeds, and abandons encrypted objects in other targets. */
         ACCEPTED
@@ -55,19 +55,19 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
      * @param given the recovery key, if any
      * @throws CredentialsException if a recovery key is needed but is missing or wrong
      */
-    public static RecoveredKeys in(CloudReader target, String name, ClusterId cluster, Optional<RecoveryKey> given,
-            Missing missing)
+    public static RecoveredKeys unwrapFrom(CloudReader target, String name, ClusterId cluster, Optional<RecoveryKey> given,
+            MissingKeyPolicy missing)
             throws CredentialsException, CloudException {
         Map<EncryptionKey, String> owners = new LinkedHashMap<>();
-        List<WrappedKey> copies = copies(target, cluster, given.map(RecoveryKey::signing));
-        Encryption there = copies.stream().anyMatch(copy -> copy.there() == Encryption.ON)
+        List<WrappedKey> copies = readWrappedKeys(target, cluster, given.map(RecoveryKey::signingSecret));
+        Encryption targetEncryption = copies.stream().anyMatch(copy -> copy.targetEncryption() == Encryption.ON)
                 ? Encryption.ON
                 : Encryption.OFF;
-        if (given.isEmpty() && there == Encryption.ON) {
+        if (given.isEmpty() && targetEncryption == Encryption.ON) {
             throw new CredentialsException(
                     "the backups there are encrypted; name a file with the recovery key: --recovery-key FILE");
         }
-        if (given.isEmpty() && !copies.isEmpty() && missing == Missing.REFUSED) {
+        if (given.isEmpty() && !copies.isEmpty() && missing == MissingKeyPolicy.REFUSED) {
             throw new CredentialsException(
                     "the lost node has encrypted objects in other targets, or with server-side encryption; name a file with the recovery key:"
                             + " --recovery-key FILE. If the node never had one, name its master.key: --master-key FILE."
@@ -82,7 +82,7 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
         Set<String> destroyed = copies.stream().filter(WrappedKey::isDestroyed).map(WrappedKey::id)
                 .collect(Collectors.toUnmodifiableSet());
         given.ifPresent(key -> copies.stream().filter(copy -> !destroyed.contains(copy.id()))
-                .forEach(copy -> open(copy, key, owners)));
+                .forEach(copy -> unwrap(copy, key, owners)));
         if (given.isPresent() && copies.isEmpty()
                 && !target.list(WrappedKey.folder(cluster), ListCursor.START, 1).items()
                         .isEmpty()) {
@@ -90,54 +90,54 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
                     "the recovery key opens no key in this target; the right one was shown when the"
                             + " first encrypted target was added, or by the last \"spillway key recovery rotate\"");
         }
-        return new RecoveredKeys(copies.isEmpty() ? Optional.empty() : given, owners, destroyed, there);
+        return new RecoveredKeys(copies.isEmpty() ? Optional.empty() : given, owners, destroyed, targetEncryption);
     }
 
     /** Adds what a recovery key opens in another folder of keys. A key that either side knows to be destroyed is dropped. */
-    public RecoveredKeys with(CloudReader target, ClusterId cluster, RecoveryKey given) throws CloudException {
-        List<WrappedKey> copies = copies(target, cluster, Optional.of(given.signing()));
+    public RecoveredKeys withKeysFrom(CloudReader target, ClusterId cluster, RecoveryKey given) throws CloudException {
+        List<WrappedKey> copies = readWrappedKeys(target, cluster, Optional.of(given.signingSecret()));
         Set<String> gone = new HashSet<>(destroyed);
         copies.stream().filter(WrappedKey::isDestroyed).map(WrappedKey::id).forEach(gone::add);
         Map<EncryptionKey, String> all = new LinkedHashMap<>(owners);
         all.keySet().removeIf(known -> gone.contains(known.id()));
-        copies.stream().filter(copy -> !gone.contains(copy.id())).forEach(copy -> open(copy, given, all));
-        return new RecoveredKeys(key.or(() -> Optional.of(given).filter(_ -> !copies.isEmpty())), all, gone, there);
+        copies.stream().filter(copy -> !gone.contains(copy.id())).forEach(copy -> unwrap(copy, given, all));
+        return new RecoveredKeys(key.or(() -> Optional.of(given).filter(_ -> !copies.isEmpty())), all, gone, targetEncryption);
     }
 
     /** False if the target has later keys, wrapped for another recovery key, that the restore cannot do without. */
-    public boolean sufficeFor(CloudReader target, ClusterId cluster, Missing missing) throws CloudException {
-        List<WrappedKey> all = copies(target, cluster, Optional.empty());
+    public boolean sufficeFor(CloudReader target, ClusterId cluster, MissingKeyPolicy missing) throws CloudException {
+        List<WrappedKey> all = readWrappedKeys(target, cluster, Optional.empty());
         Set<String> gone = all.stream().filter(WrappedKey::isDestroyed).map(WrappedKey::id).collect(Collectors.toSet());
-        return all.stream().noneMatch(copy -> copy.there() == Encryption.ON
-                || missing == Missing.REFUSED && !gone.contains(copy.id()) && find(copy.id()).isEmpty());
+        return all.stream().noneMatch(copy -> copy.targetEncryption() == Encryption.ON
+                || missing == MissingKeyPolicy.REFUSED && !gone.contains(copy.id()) && find(copy.id()).isEmpty());
     }
 
     /** Whether the lost node's signed key files say that this target is unencrypted. */
     public boolean isKnownToBePlain() {
-        return key.isPresent() && there == Encryption.OFF;
+        return key.isPresent() && targetEncryption == Encryption.OFF;
     }
 
-    private static List<WrappedKey> copies(CloudReader target, ClusterId cluster, Optional<byte[]> signing)
+    private static List<WrappedKey> readWrappedKeys(CloudReader target, ClusterId cluster, Optional<byte[]> signing)
             throws CloudException {
-        return copies(target, WrappedKey.folder(cluster), signing);
+        return readWrappedKeys(target, WrappedKey.folder(cluster), signing);
     }
 
-    static List<WrappedKey> copies(CloudReader target, String prefix, Optional<byte[]> signing) throws CloudException {
+    static List<WrappedKey> readWrappedKeys(CloudReader target, String prefix, Optional<byte[]> signing) throws CloudException {
         List<WrappedKey> copies = new ArrayList<>();
-        for (Listing.Item item : target.listAll(prefix, PAGE)) {
-            if (item instanceof Listing.Stored stored && stored.length() <= WrappedKey.MOST_BYTES) {
+        for (Listing.Item item : target.listAll(prefix, PAGE_SIZE)) {
+            if (item instanceof Listing.Stored stored && stored.length() <= WrappedKey.MAX_BYTES) {
                 WrappedKey.decode(stored.key(), read(target, stored), signing).ifPresent(copies::add);
             }
         }
         return copies;
     }
 
-    private static void open(WrappedKey copy, RecoveryKey key, Map<EncryptionKey, String> owners) {
+    private static void unwrap(WrappedKey copy, RecoveryKey key, Map<EncryptionKey, String> owners) {
         if (owners.keySet().stream().anyMatch(known -> known.id().equals(copy.id()))) {
             return; // An older version of the same copy.
         }
         try {
-            String[] opened = new String(key.open(HexFormat.of().parseHex(copy.wrapped()), copy.id()),
+            String[] opened = new String(key.unwrap(HexFormat.of().parseHex(copy.wrapped()), copy.id()),
                     StandardCharsets.US_ASCII).split("\n", 2);
             owners.put(new EncryptionKey(copy.id(), HexFormat.of().parseHex(opened[1])), opened[0]);
         } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
@@ -161,9 +161,9 @@ public record RecoveredKeys(Optional<RecoveryKey> key, Map<EncryptionKey, String
         return owners.keySet().stream().filter(key -> key.id().equals(id)).findFirst();
     }
 
-    public void keepIn(AccountKeys keys) throws IOException {
+    public void importInto(AccountKeys keys) throws IOException {
         if (key().isPresent()) {
-            keys.take(key().get(), destroyed(), owners());
+            keys.importRecoveredKeys(key().get(), destroyed(), owners());
         }
     }
 }

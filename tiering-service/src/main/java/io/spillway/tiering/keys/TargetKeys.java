@@ -33,26 +33,26 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.keys.AccountKeys;
 import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.encryption.EncryptionKeys;
-import io.spillway.tier.target.OwnershipProof;
+import io.spillway.tier.target.OwnershipCheck;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Provides one target's encryption keys, and uploads each key, wrapped, before it is used there. */
 public final class TargetKeys implements EncryptionKeys {
-    private static final int PAGE = 1000;
+    private static final int PAGE_SIZE = 1000;
     /** Wrapped keys may be deleted from the target, but namespace backups are too frequent to check at each one. */
-    private static final Duration LOOK_EVERY = Duration.ofHours(1);
+    private static final Duration FULL_SYNC_INTERVAL = Duration.ofHours(1);
     private static final Logger LOG = LoggerFactory.getLogger(TargetKeys.class);
 
     private final AccountKeys keys;
     private final CloudStore store;
-    private final OwnershipProof ownership;
+    private final OwnershipCheck ownership;
     private final ClusterId cluster;
     private final String target;
     private final Encryption encryption;
     /** The keys known to be in the target since the last full check, about one per account. */
-    private final Set<AccountKeys.Kept> brought = ConcurrentHashMap.newKeySet();
-    private volatile long nextLook = System.nanoTime();
+    private final Set<AccountKeys.StoredKey> uploaded = ConcurrentHashMap.newKeySet();
+    private volatile long nextFullSync = System.nanoTime();
 
     /** Whether new bytes are encrypted; what was encrypted before can be read either way. */
     public enum Encryption {
@@ -65,7 +65,7 @@ public final class TargetKeys implements EncryptionKeys {
     }
 
     /** @param ownership verified before each change, because another node may have taken the target over */
-    public TargetKeys(AccountKeys keys, CloudStore store, OwnershipProof ownership, ClusterId cluster,
+    public TargetKeys(AccountKeys keys, CloudStore store, OwnershipCheck ownership, ClusterId cluster,
             String target, Encryption encryption) {
         this.target = target;
         this.keys = keys;
@@ -76,68 +76,68 @@ public final class TargetKeys implements EncryptionKeys {
     }
 
     @Override
-    public Optional<EncryptionKey> of(AccountName account) throws CloudException, IOException {
-        bringSseKeys(account);
+    public Optional<EncryptionKey> keyForAccount(AccountName account) throws CloudException, IOException {
+        uploadSseKeys(account);
         return of(account.value());
     }
 
     /** Each namespace backup calls this, which also uploads new keys to unencrypted targets. */
     @Override
-    public Optional<EncryptionKey> ofNamespace() throws CloudException, IOException {
-        if (System.nanoTime() - nextLook >= 0) {
-            bringAll();
-        } else if (keys.wrapping().isPresent()) {
-            for (AccountKeys.Kept kept : keys.all()) {
-                bringOnce(kept);
+    public Optional<EncryptionKey> keyForNamespace() throws CloudException, IOException {
+        if (System.nanoTime() - nextFullSync >= 0) {
+            syncAllKeys();
+        } else if (keys.wrappingKey().isPresent()) {
+            for (AccountKeys.StoredKey storedKey : keys.listKeys()) {
+                uploadIfNeeded(storedKey);
             }
         }
-        return of(AccountKeys.NAMESPACE);
+        return of(AccountKeys.NAMESPACE_OWNER);
     }
 
     private Optional<EncryptionKey> of(String owner) throws CloudException, IOException {
         if (encryption == Encryption.OFF) {
             return Optional.empty();
         }
-        AccountKeys.Kept kept = keys.of(owner);
-        bringOnce(kept);
-        return Optional.of(kept.key());
+        AccountKeys.StoredKey storedKey = keys.keyFor(owner);
+        uploadIfNeeded(storedKey);
+        return Optional.of(storedKey.key());
     }
 
     @Override
-    public void hold(AccountName account) throws CloudException, IOException {
-        bringSseKeys(account);
-        bringOnce(keys.of(account.value()));
+    public void ensureWrappedKey(AccountName account) throws CloudException, IOException {
+        uploadSseKeys(account);
+        uploadIfNeeded(keys.keyFor(account.value()));
     }
 
     /** Even an unencrypted target needs the SSE keys before it receives objects or backups that depend on them. */
-    private void bringSseKeys(AccountName account) throws CloudException, IOException {
-        for (AccountKeys.Kept kept : keys.sseKeys(account)) {
-            bringOnce(kept);
+    private void uploadSseKeys(AccountName account) throws CloudException, IOException {
+        for (AccountKeys.StoredKey storedKey : keys.sseKeys(account)) {
+            uploadIfNeeded(storedKey);
         }
     }
 
     @Override
-    public List<ExactRef> copiesFor(AccountName account) throws CloudException {
-        List<AccountKeys.Kept> all;
+    public List<ExactRef> wrappedKeysFor(AccountName account) throws CloudException {
+        List<AccountKeys.StoredKey> all;
         try {
-            all = keys.wrapping().isPresent() ? keys.all() : List.of();
+            all = keys.wrappingKey().isPresent() ? keys.listKeys() : List.of();
         } catch (IOException e) {
             throw new CloudException.Refused("looking for the encryption keys of " + account,
                     String.valueOf(e.getMessage()), e);
         }
         List<ExactRef> needed = new ArrayList<>();
-        for (AccountKeys.Kept kept : all) {
-            if (kept.account().equals(account.value()) || kept.owner().equals(AccountKeys.NAMESPACE)) {
-                needed.addAll(copies(WrappedKey.folder(cluster, kept.key().id())));
+        for (AccountKeys.StoredKey storedKey : all) {
+            if (storedKey.account().equals(account.value()) || storedKey.owner().equals(AccountKeys.NAMESPACE_OWNER)) {
+                needed.addAll(listVersions(WrappedKey.folder(cluster, storedKey.key().id())));
             }
         }
         return needed;
     }
 
-    private void bringOnce(AccountKeys.Kept kept) throws CloudException, IOException {
-        if (!brought.contains(kept)) {
-            ownership.prove();
-            bring(kept);
+    private void uploadIfNeeded(AccountKeys.StoredKey storedKey) throws CloudException, IOException {
+        if (!uploaded.contains(storedKey)) {
+            ownership.verify();
+            uploadKey(storedKey);
         }
     }
 
@@ -148,7 +148,7 @@ public final class TargetKeys implements EncryptionKeys {
 
     @Override
     public boolean isDestroyed(String id) {
-        return keys.destroyed().contains(id);
+        return keys.destroyedIds().contains(id);
     }
 
     /**
@@ -156,49 +156,49 @@ public final class TargetKeys implements EncryptionKeys {
      * destroyed keys, and those wrapped for a former recovery key once the new one is confirmed.
      */
     @Override
-    public void bringAll() throws CloudException, IOException {
-        Optional<AccountKeys.Recovery> recovery = keys.wrapping();
+    public void syncAllKeys() throws CloudException, IOException {
+        Optional<AccountKeys.RecoveryKeyState> recovery = keys.wrappingKey();
         if (recovery.isEmpty()) {
             return;
         }
-        ownership.prove();
-        brought.clear();
-        for (AccountKeys.Kept kept : keys.all()) {
-            bring(kept);
+        ownership.verify();
+        uploaded.clear();
+        for (AccountKeys.StoredKey storedKey : keys.listKeys()) {
+            uploadKey(storedKey);
         }
-        Set<String> destroyed = keys.destroyed();
+        Set<String> destroyed = keys.destroyedIds();
         for (String id : destroyed) {
-            tellDestroyed(id, recovery.get());
+            writeTombstone(id, recovery.get());
         }
-        for (ExactRef copy : copies(WrappedKey.folder(cluster))) {
+        for (ExactRef copy : listVersions(WrappedKey.folder(cluster))) {
             String name = copy.key().value();
             String id = WrappedKey.id(copy.key());
             // A key that is missing locally may survive only in the target, so it stays.
             boolean former = recovery.get().confirmed().isPresent()
                     && (keys.find(id).isPresent() || destroyed.contains(id))
-                    && !name.endsWith(recovery.get().publicHalf().mark());
+                    && !name.endsWith(recovery.get().publicHalf().fingerprint());
             if (former || destroyed.contains(id) && name.startsWith(WrappedKey.folder(cluster, id))) {
                 remove(copy);
             }
         }
         Set<String> gone = keys.destroyedAtEitherSite();
-        for (ExactRef copy : ofFormerOwners()) {
+        for (ExactRef copy : keysOfFormerOwners()) {
             String id = WrappedKey.id(copy.key());
             if (gone.contains(id) || (recovery.get().confirmed().isPresent() && keys.find(id).isPresent()
                     && keys.isForRetiredKey(copy.key().value()))) {
                 remove(copy);
             }
         }
-        nextLook = System.nanoTime() + LOOK_EVERY.toNanos();
+        nextFullSync = System.nanoTime() + FULL_SYNC_INTERVAL.toNanos();
     }
 
     /** Completes the shreds of which former owners have left a signed note. */
     public void completeShreds() throws CloudException, IOException {
-        Optional<byte[]> signing = keys.wrapping().map(pair -> HexFormat.of().parseHex(pair.signing().reveal()));
+        Optional<byte[]> signing = keys.wrappingKey().map(pair -> HexFormat.of().parseHex(pair.signing().reveal()));
         if (signing.isPresent()) {
-            for (ClusterId owner : ClusterFolders.besides(cluster, store)) {
+            for (ClusterId owner : ClusterFolders.listOtherClusters(cluster, store)) {
                 keys.completeShreds(NamespaceName.of(target),
-                        RecoveredKeys.copies(store, WrappedKey.folder(owner) + WrappedKey.DESTROYED, signing)
+                        RecoveredKeys.readWrappedKeys(store, WrappedKey.folder(owner) + WrappedKey.TOMBSTONE_PREFIX, signing)
                                 .stream().filter(WrappedKey::isDestroyed).map(WrappedKey::id)
                                 .collect(Collectors.toSet()));
             }
@@ -206,24 +206,24 @@ public final class TargetKeys implements EncryptionKeys {
     }
 
     /** The keys that other clusters have left in the target, without the notes of destroyed ones. */
-    private List<ExactRef> ofFormerOwners() throws CloudException {
+    private List<ExactRef> keysOfFormerOwners() throws CloudException {
         List<ExactRef> found = new ArrayList<>();
-        for (ClusterId owner : ClusterFolders.besides(cluster, store)) {
+        for (ClusterId owner : ClusterFolders.listOtherClusters(cluster, store)) {
             found.addAll(keysOf(owner));
         }
         return found;
     }
 
     private List<ExactRef> keysOf(ClusterId owner) throws CloudException {
-        return copies(WrappedKey.folder(owner)).stream()
+        return listVersions(WrappedKey.folder(owner)).stream()
                 .filter(copy -> copy.key().value().startsWith(WrappedKey.folder(owner, WrappedKey.id(copy.key()))))
                 .toList();
     }
 
     /** Whether a former owner has left keys that this cluster lacks, and that its recovery key does not open. */
     public boolean needsAnotherRecoveryKey(ClusterId owner) throws CloudException {
-        Optional<String> mark = keys.wrapping().map(pair -> pair.publicHalf().mark());
-        return keysOf(owner).stream().map(ExactRef::key).filter(copy -> keys.lacks(WrappedKey.id(copy)))
+        Optional<String> mark = keys.wrappingKey().map(pair -> pair.publicHalf().fingerprint());
+        return keysOf(owner).stream().map(ExactRef::key).filter(copy -> keys.isUnknown(WrappedKey.id(copy)))
                 .collect(Collectors.groupingBy(WrappedKey::id))
                 .values().stream()
                 .anyMatch(same -> same.stream().noneMatch(copy -> mark.filter(copy.value()::endsWith).isPresent()));
@@ -237,43 +237,43 @@ public final class TargetKeys implements EncryptionKeys {
      */
     public List<ClusterId> formerOwnersWithout(Set<String> ids) throws CloudException {
         List<ClusterId> found = new ArrayList<>();
-        for (ClusterId owner : ClusterFolders.besides(cluster, store)) {
+        for (ClusterId owner : ClusterFolders.listOtherClusters(cluster, store)) {
             Set<String> theirs = keysOf(owner).stream().map(copy -> WrappedKey.id(copy.key()))
                     .collect(Collectors.toSet());
-            if (Collections.disjoint(theirs, ids) && theirs.stream().filter(keys::lacks).count() > 1) {
+            if (Collections.disjoint(theirs, ids) && theirs.stream().filter(keys::isUnknown).count() > 1) {
                 found.add(owner);
             }
         }
         return found;
     }
 
-    private void bring(AccountKeys.Kept kept) throws CloudException, IOException {
-        AccountKeys.Recovery recovery = keys.wrapping()
-                .filter(now -> now.publicHalf().equals(kept.recovery()))
+    private void uploadKey(AccountKeys.StoredKey storedKey) throws CloudException, IOException {
+        AccountKeys.RecoveryKeyState recovery = keys.wrappingKey()
+                .filter(now -> now.publicHalf().equals(storedKey.recovery()))
                 .orElseThrow(() -> new IOException("the recovery key was rotated during the upload, which will be retried"));
-        WrappedKey copy = new WrappedKey(kept.key().id(), kept.recovery(), target, encryption, kept.wrapped());
+        WrappedKey copy = new WrappedKey(storedKey.key().id(), storedKey.recovery(), target, encryption, storedKey.wrapped());
         put(copy, recovery);
         if (keys.find(copy.id()).isEmpty()) {
             remove(copy.id());
             throw new IOException("the encryption key was destroyed while it was being uploaded");
         }
-        brought.add(kept);
+        uploaded.add(storedKey);
     }
 
     /** The tombstone lets a restored node delete the key from targets that were offline when it was destroyed. */
-    private void tellDestroyed(String id, AccountKeys.Recovery recovery) throws CloudException, IOException {
+    private void writeTombstone(String id, AccountKeys.RecoveryKeyState recovery) throws CloudException, IOException {
         put(new WrappedKey(id, recovery.publicHalf(), target, encryption, ""), recovery);
     }
 
-    private void put(WrappedKey copy, AccountKeys.Recovery recovery) throws CloudException, IOException {
+    private void put(WrappedKey copy, AccountKeys.RecoveryKeyState recovery) throws CloudException, IOException {
         CloudSource bytes = new BytesSource(copy.encode(HexFormat.of().parseHex(recovery.signing().reveal())));
         CloudKey name = copy.name(cluster);
-        if (copies(name.value()).stream().findFirst().filter(newest -> holds(newest, bytes)).isEmpty()) {
+        if (listVersions(name.value()).stream().findFirst().filter(newest -> matchesStored(newest, bytes)).isEmpty()) {
             StoredObject _ = store.put(name, bytes, PutCondition.ALWAYS, new InMemoryUploadJournal());
         }
     }
 
-    private boolean holds(ExactRef version, CloudSource copy) {
+    private boolean matchesStored(ExactRef version, CloudSource copy) {
         try {
             Optional<Checksum> evidence = store.stat(version.ref()).evidence();
             return evidence.isPresent()
@@ -287,11 +287,11 @@ public final class TargetKeys implements EncryptionKeys {
 
     /** Removes every copy of a key that was destroyed, and leaves a note that it was. */
     public void remove(String id) throws CloudException, IOException {
-        ownership.prove();
-        removeCopies(id, everyCopy());
-        Optional<AccountKeys.Recovery> recovery = keys.wrapping();
+        ownership.verify();
+        deleteKeyFiles(id, listAllKeyFiles());
+        Optional<AccountKeys.RecoveryKeyState> recovery = keys.wrappingKey();
         if (recovery.isPresent()) {
-            tellDestroyed(id, recovery.get());
+            writeTombstone(id, recovery.get());
         }
     }
 
@@ -299,25 +299,25 @@ public final class TargetKeys implements EncryptionKeys {
      * Takes the keys out of a target that is being removed, where no later shredding would reach them. The copies of a key
      * that is not here stay: they may be all that is left of it.
      */
-    public void withdraw() throws CloudException {
-        if (keys.wrapping().isEmpty()) {
+    public void deleteKnownKeys() throws CloudException {
+        if (keys.wrappingKey().isEmpty()) {
             return;
         }
-        List<ExactRef> all = everyCopy();
+        List<ExactRef> all = listAllKeyFiles();
         Set<String> ids = all.stream().map(copy -> WrappedKey.id(copy.key()))
                 .filter(id -> keys.find(id).isPresent() || isDestroyed(id)).collect(Collectors.toSet());
         for (String id : ids) {
-            ownership.prove();
-            brought.clear();
-            removeCopies(id, all);
+            ownership.verify();
+            uploaded.clear();
+            deleteKeyFiles(id, all);
         }
     }
 
-    private List<ExactRef> everyCopy() throws CloudException {
-        return Stream.concat(keysOf(cluster).stream(), ofFormerOwners().stream()).toList();
+    private List<ExactRef> listAllKeyFiles() throws CloudException {
+        return Stream.concat(keysOf(cluster).stream(), keysOfFormerOwners().stream()).toList();
     }
 
-    private void removeCopies(String id, List<ExactRef> among) throws CloudException {
+    private void deleteKeyFiles(String id, List<ExactRef> among) throws CloudException {
         for (ExactRef copy : among.stream().filter(each -> WrappedKey.id(each.key()).equals(id)).toList()) {
             for (Removal removal : store.delete(List.of(copy))) {
                 if (removal instanceof Removal.Failed(ExactRef _, CloudException reason)) {
@@ -337,9 +337,9 @@ public final class TargetKeys implements EncryptionKeys {
     }
 
     /** Lists all versions under the prefix, the newest of each key first. */
-    private List<ExactRef> copies(String prefix) throws CloudException {
+    private List<ExactRef> listVersions(String prefix) throws CloudException {
         List<ExactRef> copies = new ArrayList<>();
-        for (Listing.Item item : store.listAll(prefix, PAGE)) {
+        for (Listing.Item item : store.listAll(prefix, PAGE_SIZE)) {
             if (item instanceof Listing.Stored stored) {
                 copies.add(stored.ref());
             }

@@ -13,7 +13,7 @@ import javax.crypto.spec.SecretKeySpec;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.digest.Digests;
 import io.spillway.cluster.api.name.ClusterId;
-import io.spillway.keys.RecoveryKey.PublicHalf;
+import io.spillway.keys.RecoveryKey.RecoveryPublicKey;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
 
 /**
@@ -21,13 +21,13 @@ import io.spillway.tiering.keys.TargetKeys.Encryption;
  * make a restored node adopt a key, destroy one, or stop encrypting.
  *
  * @param target the target's name, so that a file cannot be replayed in another target
- * @param there whether new data in this target is encrypted
+ * @param targetEncryption whether new data in this target is encrypted
  * @param wrapped the wrapped key in hex; empty for a destroyed key's tombstone
  */
-record WrappedKey(String id, PublicHalf recovery, String target, Encryption there, String wrapped) {
+record WrappedKey(String id, RecoveryPublicKey recovery, String target, Encryption targetEncryption, String wrapped) {
     /** Real key files are far smaller, so larger objects are not read. */
-    static final int MOST_BYTES = 16 << 10;
-    static final String DESTROYED = "destroyed-";
+    static final int MAX_BYTES = 16 << 10;
+    static final String TOMBSTONE_PREFIX = "destroyed-";
 
     boolean isDestroyed() {
         return wrapped.isEmpty();
@@ -35,7 +35,7 @@ record WrappedKey(String id, PublicHalf recovery, String target, Encryption ther
 
     /** Extracts the key ID from a key file's name. */
     static String id(CloudKey name) {
-        String file = name.value().substring(name.value().lastIndexOf('/') + 1).replaceFirst("^" + DESTROYED, "");
+        String file = name.value().substring(name.value().lastIndexOf('/') + 1).replaceFirst("^" + TOMBSTONE_PREFIX, "");
         return file.substring(0, Math.max(0, file.indexOf('-')));
     }
 
@@ -50,12 +50,12 @@ record WrappedKey(String id, PublicHalf recovery, String target, Encryption ther
     }
 
     CloudKey name(ClusterId cluster) {
-        return new CloudKey(folder(cluster, isDestroyed() ? DESTROYED + id : id) + recovery.mark());
+        return new CloudKey(folder(cluster, isDestroyed() ? TOMBSTONE_PREFIX + id : id) + recovery.fingerprint());
     }
 
     byte[] encode(byte[] signing) {
         return "target=%s%nencryption=%s%nrecovery=%s%nkey=%s%nsigned=%s%n"
-                .formatted(target, there, recovery, wrapped, signature(signing))
+                .formatted(target, targetEncryption, recovery, wrapped, signature(signing))
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
@@ -69,7 +69,7 @@ record WrappedKey(String id, PublicHalf recovery, String target, Encryption ther
         try {
             Properties lines = new Properties();
             lines.load(new StringReader(text));
-            WrappedKey copy = new WrappedKey(id(name), new PublicHalf(lines.getProperty("recovery", "")),
+            WrappedKey copy = new WrappedKey(id(name), new RecoveryPublicKey(lines.getProperty("recovery", "")),
                     lines.getProperty("target", ""),
                     "on".equals(lines.getProperty("encryption")) ? Encryption.ON : Encryption.OFF,
                     lines.getProperty("key", ""));
@@ -84,6 +84,6 @@ record WrappedKey(String id, PublicHalf recovery, String target, Encryption ther
     private String signature(byte[] signing) {
         Mac mac = Digests.hmac(new SecretKeySpec(signing, "HmacSHA256"));
         return HexFormat.of().formatHex(mac.doFinal(
-                String.join("\n", id, target, there.toString(), wrapped).getBytes(StandardCharsets.US_ASCII)));
+                String.join("\n", id, target, targetEncryption.toString(), wrapped).getBytes(StandardCharsets.US_ASCII)));
     }
 }

@@ -18,23 +18,23 @@ import org.slf4j.LoggerFactory;
  */
 public final class BackgroundScans<S, T> implements AutoCloseable {
     /** Users follow only one or two scans, and each takes a few kilobytes. */
-    private static final int REMEMBERED = 16;
+    private static final int MAX_SCANS = 16;
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundScans.class);
 
     private final String name;
-    private final Lock turn;
+    private final Lock scanLock;
     private volatile boolean closed;
-    private final Map<String, Read<S, T>> reads = new LinkedHashMap<>() {
+    private final Map<String, ScanJob<S, T>> jobs = new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Read<S, T>> eldest) {
-            return size() > REMEMBERED;
+        protected boolean removeEldestEntry(Map.Entry<String, ScanJob<S, T>> eldest) {
+            return size() > MAX_SCANS;
         }
     };
 
-    /** @param turn serialises scans, which would otherwise slow each other and the clients */
-    public BackgroundScans(String name, Lock turn) {
+    /** @param scanLock serialises scans, which would otherwise slow each other and the clients */
+    public BackgroundScans(String name, Lock scanLock) {
         this.name = name;
-        this.turn = turn;
+        this.scanLock = scanLock;
     }
 
     /** The progress or outcome of a scan. */
@@ -44,95 +44,95 @@ public final class BackgroundScans<S, T> implements AutoCloseable {
          *
          * @param estimate a preliminary result, if there is one
          */
-        record Looking<T>(long objects, Optional<T> estimate) implements State<T> {}
+        record Running<T>(long objects, Optional<T> estimate) implements State<T> {}
 
         record Done<T>(T found) implements State<T> {}
 
         record Failed<T>(String reason) implements State<T> {}
     }
 
-    public record Read<S, T>(String id, S subject, State<T> state) {}
+    public record ScanJob<S, T>(String id, S subject, State<T> state) {}
 
     /** Scans the objects, reports progress, and returns the result. */
-    public interface Work<T> {
-        T find(Course<T> course) throws ObjectStoreException;
+    public interface ScanTask<T> {
+        T scan(ScanProgress<T> progress) throws ObjectStoreException;
     }
 
     /** Receives a scan's progress, and tells it when to stop. */
-    public interface Course<T> {
-        void looked(long objects);
+    public interface ScanProgress<T> {
+        void reportScanned(long objects);
 
-        void estimated(T estimate);
+        void reportEstimate(T estimate);
 
         /** The scan checks this before each page. */
-        boolean goesOn();
+        boolean shouldContinue();
     }
 
-    private final class Noted implements Course<T> {
-        private final Read<S, T> begun;
+    private final class RecordedProgress implements ScanProgress<T> {
+        private final ScanJob<S, T> begun;
         private volatile Optional<T> estimate = Optional.empty();
 
-        Noted(Read<S, T> begun) {
+        RecordedProgress(ScanJob<S, T> begun) {
             this.begun = begun;
         }
 
         @Override
-        public void looked(long objects) {
-            note(begun, new State.Looking<>(objects, estimate));
+        public void reportScanned(long objects) {
+            updateState(begun, new State.Running<>(objects, estimate));
         }
 
         @Override
-        public void estimated(T found) {
+        public void reportEstimate(T found) {
             estimate = Optional.of(found);
-            looked(0);
+            reportScanned(0);
         }
 
         /** An evicted scan stops, because nobody can fetch its result. */
         @Override
-        public boolean goesOn() {
+        public boolean shouldContinue() {
             return !closed && find(begun.id()).isPresent();
         }
     }
 
-    public Read<S, T> begin(S subject, Work<T> work) {
-        var begun = new Read<S, T>(UUID.randomUUID().toString(), subject, new State.Looking<>(0, Optional.empty()));
-        synchronized (reads) {
-            reads.put(begun.id(), begun);
+    public ScanJob<S, T> begin(S subject, ScanTask<T> work) {
+        var begun = new ScanJob<S, T>(UUID.randomUUID().toString(), subject, new State.Running<>(0, Optional.empty()));
+        synchronized (jobs) {
+            jobs.put(begun.id(), begun);
         }
-        Thread.ofVirtual().name(name).start(() -> note(begun, outcome(begun, work)));
+        Thread.ofVirtual().name(name).start(() -> updateState(begun, runLocked(begun, work)));
         return begun;
     }
 
-    private State<T> outcome(Read<S, T> begun, Work<T> work) {
-        turn.lock();
+    private State<T> runLocked(ScanJob<S, T> begun, ScanTask<T> work) {
+        scanLock.lock();
         try {
-            return new State.Done<>(work.find(new Noted(begun)));
+            return new State.Done<>(work.scan(new RecordedProgress(begun)));
         } catch (ObjectStoreException e) {
             return new State.Failed<>(String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             LOG.error("{} failed because of an internal error: {}", name, begun.subject(), e);
             return new State.Failed<>("an internal error, see the appliance's log: " + e);
         } finally {
-            turn.unlock();
+            scanLock.unlock();
         }
     }
 
-    private void note(Read<S, T> begun, State<T> state) {
-        synchronized (reads) {
-            reads.computeIfPresent(begun.id(), (id, _) -> new Read<>(id, begun.subject(), state));
+    private void updateState(ScanJob<S, T> begun, State<T> state) {
+        synchronized (jobs) {
+            jobs.computeIfPresent(begun.id(), (id, _) -> new ScanJob<>(id, begun.subject(), state));
         }
     }
 
-    public Optional<Read<S, T>> find(String id) {
-        synchronized (reads) {
-            return Optional.ofNullable(reads.get(id));
+    public Optional<ScanJob<S, T>> find(String id) {
+        synchronized (jobs) {
+            return Optional.ofNullable(jobs.get(id));
         }
     }
 
     /** Stops a scan and discards its result. */
-    public void forget(String id) {
-        synchronized (reads) {
-            reads.remove(id);
+    public void cancel(String id) {
+        synchronized (jobs) {
+            jobs.remove(id);
         }
     }
 

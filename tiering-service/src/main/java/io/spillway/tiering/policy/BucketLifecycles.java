@@ -43,9 +43,9 @@ import org.slf4j.LoggerFactory;
 public final class BucketLifecycles {
     /** The policy name of lifecycle runs, each of which covers all buckets. */
     public static final String NAME = "s3-lifecycle";
-    private static final String PREFIX = Policy.LIFECYCLE;
+    private static final String PREFIX = Policy.LIFECYCLE_PREFIX;
     /** Lifecycles beyond the cache's size are recompiled at each run. */
-    private static final int KEPT = 1000;
+    private static final int CACHE_SIZE = 1000;
     private static final Logger LOG = LoggerFactory.getLogger(BucketLifecycles.class);
 
     private final ContainerEntries containers;
@@ -53,7 +53,7 @@ public final class BucketLifecycles {
     private final PolicyRegistry policies;
     private final PolicyRecords records;
     private final Clock clock;
-    private final Cache<ContainerRef, Compiled> compiled = Caffeine.newBuilder().maximumSize(KEPT)
+    private final Cache<ContainerRef, Compiled> compiled = Caffeine.newBuilder().maximumSize(CACHE_SIZE)
             .executor(Runnable::run).build();
 
     /** A compiled lifecycle with its inputs. The policy is empty if it has nothing to do. */
@@ -69,7 +69,7 @@ public final class BucketLifecycles {
         this.clock = clock;
     }
 
-    public static boolean isOne(String policy) {
+    public static boolean isLifecyclePolicy(String policy) {
         return policy.startsWith(PREFIX);
     }
 
@@ -78,7 +78,7 @@ public final class BucketLifecycles {
         return candidates.withLifecycle();
     }
 
-    boolean any() {
+    boolean hasAny() {
         return candidates.anyLifecycle();
     }
 
@@ -95,10 +95,10 @@ public final class BucketLifecycles {
 
     /** Returns when a bucket's lifecycle was paused, or for {@link #NAME}, when all were. */
     Optional<Instant> pausedSince(String policy) {
-        return isOne(policy)
+        return isLifecyclePolicy(policy)
                 ? containers.findContainer(new ContainerName(policy.substring(PREFIX.length()))).flatMap(
                         found -> pausedSince(new ContainerEntry(found.ref(), found.account(), found.name())))
-                : records.lifecyclePauses().stream().filter(meaning(Optional.empty(), Optional.empty())::isLike)
+                : records.lifecyclePauses().stream().filter(newPause(Optional.empty(), Optional.empty())::hasSameScope)
                         .map(LifecyclePause::since).findFirst();
     }
 
@@ -109,17 +109,17 @@ public final class BucketLifecycles {
     }
 
     /** Describes each lifecycle pause for display. */
-    public List<String> paused() {
-        return records.lifecyclePauses().stream().map(pause -> words(pause) + ", since "
+    public List<String> describePauses() {
+        return records.lifecyclePauses().stream().map(pause -> describeScope(pause) + ", since "
                 + pause.since().truncatedTo(ChronoUnit.SECONDS)).toList();
     }
 
     List<PolicyRegistry.Paused> pauses() {
         return records.lifecyclePauses().stream().map(pause -> new PolicyRegistry.Paused(
-                "S3 lifecycles of " + words(pause), pause.since())).toList();
+                "S3 lifecycles of " + describeScope(pause), pause.since())).toList();
     }
 
-    private String words(LifecyclePause pause) {
+    private String describeScope(LifecyclePause pause) {
         return pause.container().map(ref -> "bucket " + containers.findContainer(ref).map(found -> found.name().value())
                 .orElse(ref.value()))
                 .or(() -> pause.account().map(account -> "all buckets of account " + account)).orElse("all buckets");
@@ -127,7 +127,7 @@ public final class BucketLifecycles {
 
     /** Pauses the lifecycles of one bucket, one account or all buckets. Clients can still edit them. */
     public void pause(Optional<AccountName> account, Optional<ContainerName> bucket) throws TierException {
-        records.pause(meant(account, bucket));
+        records.pause(resolvePause(account, bucket));
     }
 
     /**
@@ -136,19 +136,19 @@ public final class BucketLifecycles {
      * @return the other pauses that still cover some of these buckets, each with its resume command
      */
     public List<String> resume(Optional<AccountName> account, Optional<ContainerName> bucket) throws TierException {
-        LifecyclePause meant = meant(account, bucket);
+        LifecyclePause meant = resolvePause(account, bucket);
         records.resume(meant);
         return records.lifecyclePauses().stream()
                 .filter(other -> other.container().map(containers::findContainer).map(Optional::isPresent).orElse(true))
-                .filter(other -> meet(meant, other))
-                .map(other -> words(other) + ", since " + other.since().truncatedTo(ChronoUnit.SECONDS)
+                .filter(other -> overlaps(meant, other))
+                .map(other -> describeScope(other) + ", since " + other.since().truncatedTo(ChronoUnit.SECONDS)
                         + "; end it with: "
                         + resumeCommand(other))
                 .toList();
     }
 
     /** Whether both pauses may cover the same bucket. */
-    private boolean meet(LifecyclePause one, LifecyclePause other) {
+    private boolean overlaps(LifecyclePause one, LifecyclePause other) {
         return one.container().isPresent() && other.container().isPresent()
                 ? one.container().equals(other.container())
                 : owner(one).isEmpty() || owner(other).isEmpty() || owner(one).equals(owner(other));
@@ -166,7 +166,7 @@ public final class BucketLifecycles {
     }
 
     /** Returns all the commands needed to resume this lifecycle; none if it is not paused. */
-    public List<String> ending(String policy) {
+    public List<String> resumeCommands(String policy) {
         return containers.findContainer(new ContainerName(policy.substring(PREFIX.length()))).stream()
                 .flatMap(found -> records.lifecyclePauses().stream()
                         .filter(pause -> pause.covers(found.account(), found.ref())))
@@ -177,26 +177,26 @@ public final class BucketLifecycles {
      * Returns each rule's days until incomplete uploads are aborted. These rules affect no object, so they are not part
      * of the policy.
      */
-    public SortedMap<String, Integer> aborts(ContainerEntry bucket) throws ObjectStoreException {
+    public SortedMap<String, Integer> abortDaysByRule(ContainerEntry bucket) throws ObjectStoreException {
         SortedMap<String, Integer> aborts = new TreeMap<>();
-        candidates.lifecycle(bucket.ref()).ifPresent(stored -> stored.read().rules().stream()
+        candidates.lifecycle(bucket.ref()).ifPresent(stored -> stored.parseRules().rules().stream()
                 .filter(LifecycleRule::enabled)
                 .forEach(rule -> rule.abortAfter().ifPresent(days -> aborts.put(rule.id(), days))));
         return aborts;
     }
 
-    private LifecyclePause meant(Optional<AccountName> account, Optional<ContainerName> bucket) throws TierException {
+    private LifecyclePause resolvePause(Optional<AccountName> account, Optional<ContainerName> bucket) throws TierException {
         if (account.isPresent() && containers.containersOf(account.get()).isEmpty()) {
             throw new TierException("account " + account.get() + " has no buckets; see: spillway account list");
         }
         if (bucket.isEmpty()) {
-            return meaning(account, Optional.empty());
+            return newPause(account, Optional.empty());
         }
-        return meaning(Optional.empty(), Optional.of(containers.findContainer(bucket.get()).orElseThrow(
+        return newPause(Optional.empty(), Optional.of(containers.findContainer(bucket.get()).orElseThrow(
                 () -> new TierException("there is no bucket " + bucket.get())).ref()));
     }
 
-    private LifecyclePause meaning(Optional<AccountName> account, Optional<ContainerRef> bucket) {
+    private LifecyclePause newPause(Optional<AccountName> account, Optional<ContainerRef> bucket) {
         return new LifecyclePause(account, bucket, clock.instant().truncatedTo(ChronoUnit.MILLIS));
     }
 
@@ -208,7 +208,7 @@ public final class BucketLifecycles {
         }
         Optional<PolicyVersion> beside = policies.governing(bucket.account().value(), bucket.name().value());
         String besides = beside.map(version -> version.policy().name() + " " + version.number()).orElse("");
-        Set<String> closed = policies.closedTo(bucket.account().value());
+        Set<String> closed = policies.targetsDeniedTo(bucket.account().value());
         Instant midnight = LifecyclePolicy.midnight(now);
         Compiled known = compiled.getIfPresent(bucket.ref());
         if (known == null || known.change != stored.get().change() || !known.beside.equals(besides)
@@ -223,21 +223,21 @@ public final class BucketLifecycles {
 
     private Optional<PolicyVersion> compile(ContainerEntry bucket, StoredLifecycle stored,
             Optional<PolicyVersion> beside, Instant midnight) {
-        Lifecycle whole = stored.read();
-        List<String> closed = closed(bucket, whole);
-        Lifecycle lifecycle = whole.without(closed);
+        Lifecycle whole = stored.parseRules();
+        List<String> closed = deniedClasses(bucket, whole);
+        Lifecycle lifecycle = whole.withoutTransitionsTo(closed);
         return LifecyclePolicy.of(lifecycle, stored.smallObjects(), PREFIX + bucket.name(),
-                new Scope(bucket.account().value(), List.of(new Glob(bucket.name().local()))),
+                new Scope(bucket.account().value(), List.of(new Glob(bucket.name().localName()))),
                 beside.map(PolicyVersion::policy), name -> policies.targetFor(bucket.name().namespace(), name),
                 midnight)
-                .map(policy -> new PolicyVersion(policy, number(stored.change() + " "
-                        + lifecycle.datesUntil(midnight) + " "
+                .map(policy -> new PolicyVersion(policy, versionNumber(stored.change() + " "
+                        + lifecycle.countDatesReached(midnight) + " "
                         + beside.map(version -> version.policy().name() + " " + version.number()).orElse("")
                         + String.join(" ", closed))));
     }
 
     /** Returns the lifecycle's storage classes whose targets the account may no longer use. */
-    private List<String> closed(ContainerEntry bucket, Lifecycle lifecycle) {
+    private List<String> deniedClasses(ContainerEntry bucket, Lifecycle lifecycle) {
         return lifecycle.storageClasses().stream()
                 .filter(name -> !policies.isOpenTo(bucket.account().value(),
                         policies.targetFor(bucket.name().namespace(), name)))
@@ -245,19 +245,19 @@ public final class BucketLifecycles {
     }
 
     /** Why some rules of a bucket move nothing, and what to do; empty if all may. */
-    public Optional<String> refused(ContainerEntry bucket) throws ObjectStoreException {
-        return candidates.lifecycle(bucket.ref()).flatMap(stored -> closed(bucket, stored.read()).stream()
+    public Optional<String> accessWarning(ContainerEntry bucket) throws ObjectStoreException {
+        return candidates.lifecycle(bucket.ref()).flatMap(stored -> deniedClasses(bucket, stored.parseRules()).stream()
                 .map(name -> policies.targetFor(bucket.name().namespace(), name)).findFirst())
                 .map(target -> "lifecycle rules of bucket %s move nothing to target %s, which account %s may not use; allow it with: spillway target accounts %s --add %s"
                         .formatted(bucket.name(), target, bucket.account(), target, bucket.account()));
     }
 
     /** Returns a warning for each target that lifecycle rules name but that is being evacuated. */
-    List<String> goingNowhere() {
+    List<String> evacuationWarnings() {
         SortedMap<String, List<ContainerName>> waiting = new TreeMap<>();
         for (ContainerEntry bucket : buckets()) {
             try {
-                of(bucket, clock.instant()).stream().flatMap(version -> policies.emptied(version.policy()))
+                of(bucket, clock.instant()).stream().flatMap(version -> policies.evacuatingTargets(version.policy()))
                         .forEach(target -> waiting.computeIfAbsent(target, _ -> new ArrayList<>()).add(bucket.name()));
             } catch (ObjectStoreException e) {
                 // The next lifecycle run reports the error.
@@ -276,7 +276,7 @@ public final class BucketLifecycles {
     }
 
     /** Hashes the inputs, so that the version changes with the configuration, its dates and the bucket's own policy. */
-    private static long number(String madeOf) {
+    private static long versionNumber(String madeOf) {
         CRC32 sum = new CRC32();
         sum.update(madeOf.getBytes(StandardCharsets.UTF_8));
         return sum.getValue();

@@ -34,8 +34,8 @@ final class HistoryCuts {
         if (after.compareTo(before) < 0) {
             return Optional.of(after.isZero()
                     ? "ends " + history
-                    : "shortens %s from %s to %s".formatted(history, DurationText.written(before),
-                            DurationText.written(after)));
+                    : "shortens %s from %s to %s".formatted(history, DurationText.format(before),
+                            DurationText.format(after)));
         }
         if (former.protect().target().isPresent() && next.flatMap(policy -> policy.protect().target()).isEmpty()) {
             return Optional
@@ -44,7 +44,7 @@ final class HistoryCuts {
         if (former.protect().lock() && !next.orElseThrow().protect().lock()) {
             return Optional.of("stops locking " + history);
         }
-        return former.applies().outside(next.orElseThrow().applies())
+        return former.applies().firstUncoveredGlob(next.orElseThrow().applies())
                 .map(glob -> "may end " + history + " for buckets " + glob);
     }
 }

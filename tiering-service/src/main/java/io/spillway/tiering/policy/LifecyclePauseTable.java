@@ -63,7 +63,7 @@ public record LifecyclePauseTable(PolicyRecords records, ContainerEntries direct
     }
 
     @Override
-    public Map<String, String> outline(NamespaceName namespace) {
+    public Map<String, String> readComparableValues(NamespaceName namespace) {
         return read(namespace).keySet().stream().collect(Collectors.toMap(id -> id, _ -> ""));
     }
 

@@ -15,19 +15,19 @@ import io.spillway.cluster.api.registry.PolicyRunRecord.RunReport.RuleCount;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.engine.TieringEngine;
-import io.spillway.tier.run.RunCourse;
+import io.spillway.tier.run.RunControl;
 import io.spillway.tier.run.RunRequest;
 
 /** One run of all buckets' S3 lifecycle configurations, with a combined report. */
 final class LifecycleRun {
     /** Rules that a report names; those of further buckets are only counted as objects. */
-    private static final int MOST_RULES = 200;
+    private static final int MAX_REPORTED_RULES = 200;
 
     private final TieringEngine engine;
     private final BucketLifecycles lifecycles;
     private final Instant instant;
     private final RunRequest.Reach reach;
-    private final BooleanSupplier goesOn;
+    private final BooleanSupplier shouldContinue;
     private final List<RuleCount> rules = new ArrayList<>();
     private final Set<Problem> problems = new LinkedHashSet<>();
     private long containers;
@@ -37,48 +37,48 @@ final class LifecycleRun {
 
     /** @param before the partial report of an interrupted run */
     LifecycleRun(TieringEngine engine, BucketLifecycles lifecycles, Instant instant, RunRequest.Reach reach,
-            RunReport before, BooleanSupplier goesOn) {
+            RunReport before, BooleanSupplier shouldContinue) {
         this.engine = engine;
         this.lifecycles = lifecycles;
         this.instant = instant;
         this.reach = reach;
-        this.goesOn = goesOn;
+        this.shouldContinue = shouldContinue;
         add("", before);
     }
 
     /** Plans one bucket's due actions. An unreadable bucket is reported and skipped. */
-    RunReport container(ContainerEntry container) {
+    RunReport runBucket(ContainerEntry container) {
         try {
             plan(container);
         } catch (ObjectStoreException e) {
-            problems.add(Problem.passedOver(container.name(), String.valueOf(e.getMessage())));
+            problems.add(Problem.skippedBucket(container.name(), String.valueOf(e.getMessage())));
         }
         return report();
     }
 
     private void plan(ContainerEntry container) throws ObjectStoreException {
-        if (rests(container)) {
+        if (isPaused(container)) {
             return;
         }
-        lifecycles.refused(container)
+        lifecycles.accessWarning(container)
                 .ifPresent(reason -> problems.add(new Problem(Problem.Kind.HINDERS, reason)));
         Optional<PolicyVersion> version = lifecycles.of(container, instant);
         if (version.isPresent()) {
-            add(container.name() + "/", engine.run(new RunRequest(version.get(), instant, reach), new RunCourse() {
+            add(container.name() + "/", engine.run(new RunRequest(version.get(), instant, reach), new RunControl() {
                 @Override
                 public Optional<ContainerEntry> only() {
                     return Optional.of(container);
                 }
 
                 @Override
-                public boolean goesOn() {
-                    return goesOn.getAsBoolean() && !rests(container);
+                public boolean shouldContinue() {
+                    return shouldContinue.getAsBoolean() && !isPaused(container);
                 }
             }));
         }
     }
 
-    private boolean rests(ContainerEntry container) {
+    private boolean isPaused(ContainerEntry container) {
         return lifecycles.pausedSince(container).isPresent();
     }
 
@@ -88,7 +88,7 @@ final class LifecycleRun {
         passed += found.passed();
         staying += found.staying();
         found.rules().stream().filter(rule -> bucket.isEmpty() || rule.matched() > 0 || rule.unknown() > 0)
-                .limit(MOST_RULES - rules.size())
+                .limit(MAX_REPORTED_RULES - rules.size())
                 .map(rule -> new RuleCount(bucket + rule.rule(), rule.matched(), rule.bytes(), rule.due(),
                         rule.dueBytes(), rule.planned(), rule.unknown()))
                 .forEach(rules::add);

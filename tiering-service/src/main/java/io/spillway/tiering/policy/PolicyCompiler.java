@@ -12,7 +12,7 @@ import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.policy.Policy;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;
-import io.spillway.policy.check.PolicyChecker.Standing;
+import io.spillway.policy.check.PolicyChecker.LoadedPolicy;
 import io.spillway.policy.language.TargetPrices;
 
 /** Compiles the text of a policy, whose names are those within its namespace, to a policy with qualified names. */
@@ -34,14 +34,14 @@ final class PolicyCompiler {
                 : result;
     }
 
-    Standing reread(PolicyRecord record, TargetPrices prices) {
+    LoadedPolicy reread(PolicyRecord record, TargetPrices prices) {
         NamespaceName namespace = NamespaceName.of(record.policy());
-        Standing standing = checker.reread(NamespaceName.local(record.policy()), record.text(),
+        LoadedPolicy standing = checker.reread(NamespaceName.local(record.policy()), record.text(),
                 known(namespace, Set.of()), within(namespace, prices));
         Policy policy = standing.policy().qualified(namespace.prefix());
-        return standing instanceof Standing.Frozen(_, var problems)
-                ? new Standing.Frozen(policy, problems)
-                : new Standing.Whole(policy);
+        return standing instanceof LoadedPolicy.Frozen(_, var problems)
+                ? new LoadedPolicy.Frozen(policy, problems)
+                : new LoadedPolicy.Valid(policy);
     }
 
     private static TargetPrices within(NamespaceName namespace, TargetPrices prices) {
@@ -50,8 +50,8 @@ final class PolicyCompiler {
                 : TargetPrices.NONE.worthwhile(target, months);
     }
 
-    private PolicyChecker.Known known(NamespaceName namespace, Set<String> more) {
-        return new PolicyChecker.Known(Stream.concat(targets.list().stream().map(TargetRecord::name), more.stream())
+    private PolicyChecker.KnownNames known(NamespaceName namespace, Set<String> more) {
+        return new PolicyChecker.KnownNames(Stream.concat(targets.list().stream().map(TargetRecord::name), more.stream())
                 .filter(namespace::contains).map(NamespaceName::local).collect(Collectors.toSet()),
                 storagePolicies.apply(namespace));
     }

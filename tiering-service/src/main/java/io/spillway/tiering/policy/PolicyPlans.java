@@ -27,7 +27,7 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
-import io.spillway.policy.bill.Terms;
+import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tier.engine.TieringEngine;
@@ -35,7 +35,7 @@ import io.spillway.tier.plan.NextRun;
 import io.spillway.tier.plan.PolicyPlan;
 import io.spillway.tier.plan.PolicyPlan.Amount;
 import io.spillway.tier.plan.PolicyPlan.Buckets;
-import io.spillway.tier.plan.PolicyPlan.Found;
+import io.spillway.tier.plan.PolicyPlan.PlanResult;
 import io.spillway.tier.run.PressureRelief;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.price.BillRequest;
@@ -48,9 +48,9 @@ import io.spillway.tiering.policy.BackgroundScans.State;
  * shown.
  */
 public final class PolicyPlans implements AutoCloseable {
-    private static final int BUCKETS = 5;
+    private static final int MAX_BUCKET_WARNINGS = 5;
     /** The retrieval tier of the archive restores that moves request. */
-    private static final String SPEED = "bulk";
+    private static final String RESTORE_SPEED = "bulk";
 
     private final TieringEngine engine;
     private final PolicyRegistry policies;
@@ -61,11 +61,11 @@ public final class PolicyPlans implements AutoCloseable {
     private final RunConditions conditions;
     private final Promises promises;
     private final Clock clock;
-    private final BackgroundScans<Change, Found> reads;
+    private final BackgroundScans<Change, PlanResult> scans;
 
     public PolicyPlans(TieringEngine engine, PolicyRegistry policies, PolicyRecords records,
             Candidates candidates, Transitions transitions, RunConditions conditions, Promises promises, Clock clock,
-            Lock turn) {
+            Lock scanLock) {
         this.prices = conditions.prices();
         this.conditions = conditions;
         this.promises = promises;
@@ -75,7 +75,7 @@ public final class PolicyPlans implements AutoCloseable {
         this.candidates = candidates;
         this.transitions = transitions;
         this.clock = clock;
-        this.reads = new BackgroundScans<>("policy-plan", turn);
+        this.scans = new BackgroundScans<>("policy-plan", scanLock);
     }
 
     /**
@@ -89,7 +89,7 @@ public final class PolicyPlans implements AutoCloseable {
             AtomicReference<Optional<String>> pool) {}
 
     /** A plan and its progress. */
-    public record Planned(String id, Change change, State<Found> state) {}
+    public record Planned(String id, Change change, State<PlanResult> state) {}
 
     /** Holds the active policies and the affected buckets, which must be unchanged when the plan is applied. */
     public record Basis(Map<String, Long> inForce, Buckets buckets) {}
@@ -100,19 +100,19 @@ public final class PolicyPlans implements AutoCloseable {
      * @param at the instant that decides what moves now
      */
     public Planned plan(Policy policy, String text, Optional<Instant> at) throws TierException, ObjectStoreException {
-        Optional<String> obstacle = policies.obstacle(policy).or(() -> policy.protect().target()
-                .filter(_ -> policy.protect().lock()).flatMap(engine.retention().gaps()::cannotLock));
+        Optional<String> obstacle = policies.activationProblem(policy).or(() -> policy.protect().target()
+                .filter(_ -> policy.protect().lock()).flatMap(engine.retention().gaps()::whyLockUnavailable));
         if (obstacle.isPresent()) {
             throw new TierException(obstacle.get());
         }
-        Optional<PolicyVersion> same = records.newest(policy.name()).filter(record -> record.text().equals(text))
+        Optional<PolicyVersion> same = records.activeVersion(policy.name()).filter(record -> record.text().equals(text))
                 .flatMap(_ -> policies.newest(policy.name()));
-        return begin(policy.name(), Optional.of(text), same.or(() -> Optional.of(policies.unregistered(policy))), at);
+        return begin(policy.name(), Optional.of(text), same.or(() -> Optional.of(policies.previewVersion(policy))), at);
     }
 
     /** Begins to plan the end of a policy. */
-    public Planned planEnd(String policy) throws TierException, ObjectStoreException {
-        if (records.newest(policy).isEmpty()) {
+    public Planned planRemoval(String policy) throws TierException, ObjectStoreException {
+        if (records.activeVersion(policy).isEmpty()) {
             throw PolicyScheduler.notInForce(policy);
         }
         return begin(policy, Optional.empty(), Optional.empty(), Optional.empty());
@@ -122,21 +122,21 @@ public final class PolicyPlans implements AutoCloseable {
             throws ObjectStoreException {
         Instant instant = at.orElseGet(clock::instant);
         var pool = new AtomicReference<Optional<String>>(Optional.empty());
-        var plan = new PolicyPlan(candidates, transitions, engine.copies(), policies.newest(policy), next, instant,
+        var plan = new PolicyPlan(candidates, transitions, engine.siteReplicas(), policies.newest(policy), next, instant,
                 new NextRun(() -> next.isPresent()
                         ? terms(next.get().policy(), instant, note -> pool.set(Optional.of(note)))
-                        : Terms.unpriced(instant)));
-        return planned(reads.begin(new Change(policy, text, plan, basis(plan), pool),
-                course -> plan.find(course::looked, course::goesOn)));
+                        : BillingTerms.unpriced(instant)));
+        return planned(scans.begin(new Change(policy, text, plan, basis(plan), pool),
+                course -> plan.evaluate(course::reportScanned, course::shouldContinue)));
     }
 
-    private Terms terms(Policy policy, Instant instant, Consumer<String> notes) throws ObjectStoreException {
+    private BillingTerms terms(Policy policy, Instant instant, Consumer<String> notes) throws ObjectStoreException {
         try {
             return conditions.of(policy,
-                    conditions.terms(BillRequest.PLAIN, instant).inOneCurrency(policy.targets().toList()), notes);
+                    conditions.terms(BillRequest.NO_ASSUMPTIONS, instant).inOneCurrency(policy.targets().toList()), notes);
         } catch (TierException _) {
             // An invalid price book has its own alarm, and runs have no prices then either.
-            return conditions.of(policy, Terms.unpriced(instant), notes);
+            return conditions.of(policy, BillingTerms.unpriced(instant), notes);
         }
     }
 
@@ -151,12 +151,12 @@ public final class PolicyPlans implements AutoCloseable {
                 planned.change().plan().to().map(PolicyVersion::policy));
     }
 
-    private static Planned planned(BackgroundScans.Read<Change, Found> read) {
+    private static Planned planned(BackgroundScans.ScanJob<Change, PlanResult> read) {
         return new Planned(read.id(), read.subject(), read.state());
     }
 
     public Optional<Planned> find(String id) {
-        return reads.find(id).map(PolicyPlans::planned);
+        return scans.find(id).map(PolicyPlans::planned);
     }
 
     /**
@@ -164,11 +164,11 @@ public final class PolicyPlans implements AutoCloseable {
      * operator or an archive.
      */
     public List<String> warnings(Planned planned) {
-        if (!(planned.state() instanceof State.Done<Found>(Found found))) {
+        if (!(planned.state() instanceof State.Done<PlanResult>(PlanResult found))) {
             return List.of();
         }
         List<String> warnings = new ArrayList<>(planned.change().plan().to()
-                .map(version -> policies.goingNowhere(version.policy())).orElse(List.of()));
+                .map(version -> policies.evacuationWarnings(version.policy())).orElse(List.of()));
         warnings.addAll(found.notices());
         Objects.requireNonNull(planned.change().pool().get()).ifPresent(warnings::add);
         planned.change().plan().to().stream().flatMap(version -> version.policy().rules().stream())
@@ -177,7 +177,7 @@ public final class PolicyPlans implements AutoCloseable {
                 .forEach(rule -> warnings.add(
                         "rule \"" + rule.name() + "\" DELETES by read counts, which miss reads before an import and"
                                 + " under heavy load; objects in use may go. Use object.idle"));
-        planned.change().plan().to().ifPresent(version -> warnings.addAll(unprotected(version.policy())));
+        planned.change().plan().to().ifPresent(version -> warnings.addAll(lostProtectionWarnings(version.policy())));
         historyCut(planned).ifPresent(cut -> warnings.add("this " + cut
                 + ". What is no longer covered is destroyed after a day, so only an operator can apply it"));
         Buckets buckets = planned.change().basis().buckets();
@@ -191,22 +191,22 @@ public final class PolicyPlans implements AutoCloseable {
                         .formatted(site, after.equals(before)
                                 ? "the buckets that the policy loses"
                                 : "the policy's buckets")));
-        planned.change().plan().to().ifPresent(version -> warnings.addAll(unlocked(version.policy(), buckets)));
-        found.braked().stream().limit(BUCKETS).forEach(bucket -> warnings.add(
+        planned.change().plan().to().ifPresent(version -> warnings.addAll(lockGapWarnings(version.policy(), buckets)));
+        found.braked().stream().limit(MAX_BUCKET_WARNINGS).forEach(bucket -> warnings.add(
                 ("%,d of the %,d objects and old versions in bucket %s are due to be deleted now. %,d go, and"
                         + " %,d wait%s: the brake allows no more within 24 hours, until you run: spillway object expired allow %s")
                         .formatted(bucket.expiring() + bucket.waiting(), bucket.objects(), bucket.bucket(),
                                 bucket.expiring(), bucket.waiting(), bucket.waiting() == 1 ? "s" : "",
                                 bucket.bucket())));
-        if (found.braked().size() > BUCKETS) {
-            warnings.add("the brake will hold %,d more buckets".formatted(found.braked().size() - BUCKETS));
+        if (found.braked().size() > MAX_BUCKET_WARNINGS) {
+            warnings.add("the brake will hold %,d more buckets".formatted(found.braked().size() - MAX_BUCKET_WARNINGS));
         }
-        found.uncopied().stream().limit(BUCKETS).forEach(bucket -> warnings.add(
+        found.uncopied().stream().limit(MAX_BUCKET_WARNINGS).forEach(bucket -> warnings.add(
                 "%,d object%s in bucket %s due to be deleted now, and would stay: %s".formatted(bucket.objects(),
                         bucket.objects() == 1 ? "" : "s", bucket.bucket() + (bucket.objects() == 1 ? " is" : " are"),
                         bucket.reason())));
-        if (found.uncopied().size() > BUCKETS) {
-            warnings.add("objects would stay in %,d more buckets".formatted(found.uncopied().size() - BUCKETS));
+        if (found.uncopied().size() > MAX_BUCKET_WARNINGS) {
+            warnings.add("objects would stay in %,d more buckets".formatted(found.uncopied().size() - MAX_BUCKET_WARNINGS));
         }
         found.fetched().forEach((target, amount) -> {
             if (prices.isArchive(target)) {
@@ -214,16 +214,16 @@ public final class PolicyPlans implements AutoCloseable {
                         "%,d object%s (%s) must be restored from target %s before moving, since its class is an archive. %s"
                                 .formatted(amount.objects(), amount.objects() == 1 ? "" : "s",
                                         new DataSize(amount.bytes()),
-                                        target, restores(target, amount)));
+                                        target, describeRestoreCost(target, amount)));
             }
         });
         return warnings;
     }
 
-    private List<String> unprotected(Policy policy) {
-        Stream<Policy> protecting = policy.applies().beside()
+    private List<String> lostProtectionWarnings(Policy policy) {
+        Stream<Policy> protecting = policy.applies().capacityOverlay()
                 ? policies.inForce().stream().map(PolicyVersion::policy)
-                        .filter(other -> policy.applies().concerns(other.applies().account()))
+                        .filter(other -> policy.applies().coversAccount(other.applies().account()))
                 : Stream.of(policy);
         return protecting.flatMap(one -> one.protect().target().stream()).distinct().flatMap(target -> policy.rules()
                 .stream()
@@ -233,31 +233,31 @@ public final class PolicyPlans implements AutoCloseable {
                 .toList();
     }
 
-    private List<String> unlocked(Policy policy, Buckets buckets) {
+    private List<String> lockGapWarnings(Policy policy, Buckets buckets) {
         Set<String> targets = policy.rules().stream().map(Rule::then).filter(Action.Tier.class::isInstance)
                 .map(action -> String.join("+", new TreeSet<>(((Action.Tier) action).targets())))
                 .collect(Collectors.toSet());
         try {
-            return engine.retention().gaps().planned(Stream.concat(buckets.gained().stream(), buckets.kept().stream())
-                    .collect(Collectors.toSet()), targets).stream().limit(BUCKETS)
+            return engine.retention().gaps().plannedGaps(Stream.concat(buckets.gained().stream(), buckets.kept().stream())
+                    .collect(Collectors.toSet()), targets).stream().limit(MAX_BUCKET_WARNINGS)
                     .map(gap -> gap.what() + "; " + gap.remedy()).toList();
         } catch (ObjectStoreException e) {
             return List.of("whether the buckets have object lock could not be read: " + e.getMessage());
         }
     }
 
-    private String restores(String target, Amount amount) {
-        return prices.of(target).map(tariff -> {
-            Tariff.Recall recall = tariff.recalling(amount.objects(),
-                    prices.layout().in(target).remoteObjects(amount.objects(), amount.bytes()), amount.bytes(), SPEED);
+    private String describeRestoreCost(String target, Amount amount) {
+        return prices.tariffOf(target).map(tariff -> {
+            Tariff.RecallEstimate recall = tariff.estimateRecall(amount.objects(),
+                    prices.layout().forTarget(target).remoteObjects(amount.objects(), amount.bytes()), amount.bytes(), RESTORE_SPEED);
             return "That takes an estimated %d hours and costs %s".formatted(recall.hours(),
-                    recall.cost().text(tariff.book().currency()));
+                    recall.cost().format(tariff.book().currency()));
         }).orElse("That takes hours, and its provider may charge for it; no prices are known");
     }
 
     /** Stops a plan's scan and discards it. */
-    public void forget(String id) {
-        reads.forget(id);
+    public void cancel(String id) {
+        scans.cancel(id);
     }
 
     private Basis basis(PolicyPlan plan) throws ObjectStoreException {
@@ -272,7 +272,7 @@ public final class PolicyPlans implements AutoCloseable {
      * @throws TierException if the plan is unfinished or stale
      */
     public synchronized void apply(Planned planned) throws TierException, ObjectStoreException {
-        if (!(planned.state() instanceof State.Done<Found>(Found found))) {
+        if (!(planned.state() instanceof State.Done<PlanResult>(PlanResult found))) {
             throw new TierException("the plan is not complete; wait until it is");
         }
         if (planned.change().plan().to().filter(next -> next.policy().retains()).isPresent()
@@ -288,32 +288,32 @@ public final class PolicyPlans implements AutoCloseable {
         if (planned.change().text().isEmpty()) {
             policies.remove(planned.change().policy());
             engine.alarmBook().clear("policy " + planned.change().policy());
-            engine.alarmBook().clear(PolicyScheduler.failed(planned.change().policy()));
-            engine.alarmBook().clear(PolicyRegistry.targetsOf(planned.change().policy()));
-            engine.alarmBook().clear(PressureRelief.goalOf(planned.change().policy()));
-            engine.alarmBook().clear(PolicyRegistry.siteOf(planned.change().policy()));
-            engine.brakes().look();
-            protect();
-            promises.forget(planned.change().policy());
+            engine.alarmBook().clear(PolicyScheduler.lastRunAlarmSubject(planned.change().policy()));
+            engine.alarmBook().clear(PolicyRegistry.targetsAlarmSubject(planned.change().policy()));
+            engine.alarmBook().clear(PressureRelief.shortfallAlarmSubject(planned.change().policy()));
+            engine.alarmBook().clear(PolicyRegistry.siteAlarmSubject(planned.change().policy()));
+            engine.brakes().refresh();
+            reconcileProtection();
+            promises.delete(planned.change().policy());
             return;
         }
         PolicyVersion next = planned.change().plan().to().orElseThrow();
         boolean sameSchedule = planned.change().plan().from().filter(
                 former -> former.policy().run().equals(next.policy().run())).isPresent();
         policies.register(next.policy(), planned.change().text().get());
-        Terms terms = planned.change().plan().run().terms();
+        BillingTerms terms = planned.change().plan().run().terms();
         // A plan as of another day promises nothing about the days from now on.
         found.bill().filter(_ -> Duration.between(terms.from(), clock.instant()).toDays() == 0)
-                .ifPresent(bill -> promises.make(policies.newest(next.policy().name()).orElse(next), bill, terms));
+                .ifPresent(bill -> promises.saveForecast(policies.newest(next.policy().name()).orElse(next), bill, terms));
         engine.alarmBook().clear("policy " + planned.change().policy());
-        engine.brakes().look();
-        protect();
-        policies.lookAtEmptied(engine.alarmBook());
-        policies.lookAtSite(next.policy(), engine.alarmBook());
+        engine.brakes().refresh();
+        reconcileProtection();
+        policies.updateEvacuationAlarms(engine.alarmBook());
+        policies.updateSiteAlarm(next.policy(), engine.alarmBook());
         Optional<Timing> timing = records.timing(planned.change().policy());
         if (timing.isPresent() && (!sameSchedule || timing.get().counted().equals(PolicyScheduler.UNSCHEDULED))) {
             // A run that only the new schedule would have had is not a missed one.
-            records.time(planned.change().policy(), new Timing(timing.get().paused(), clock.instant()));
+            records.setTiming(planned.change().policy(), new Timing(timing.get().paused(), clock.instant()));
         }
     }
 
@@ -331,11 +331,11 @@ public final class PolicyPlans implements AutoCloseable {
 
     @Override
     public void close() {
-        reads.close();
+        scans.close();
     }
 
     /** Applies protection immediately, so that a delete right after the change is in the history. */
-    private void protect() {
+    private void reconcileProtection() {
         try {
             engine.protector().reconcile();
         } catch (ObjectStoreException _) {

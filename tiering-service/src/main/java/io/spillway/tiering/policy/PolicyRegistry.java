@@ -36,7 +36,7 @@ import io.spillway.policy.Rule;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.check.CheckResult;
-import io.spillway.policy.check.PolicyChecker.Standing;
+import io.spillway.policy.check.PolicyChecker.LoadedPolicy;
 import io.spillway.policy.language.TargetPrices;
 import io.spillway.policy.scope.QualifiedName;
 import io.spillway.policy.scope.Scope;
@@ -104,28 +104,28 @@ public final class PolicyRegistry implements PolicyVersions {
     /**
      * Activates a validated policy.
      *
-     * @throws TierException if {@link #obstacle} finds a problem
+     * @throws TierException if {@link #activationProblem} finds a problem
      */
     public synchronized PolicyVersion register(Policy policy, String text) throws TierException {
-        Optional<String> obstacle = obstacle(policy);
+        Optional<String> obstacle = activationProblem(policy);
         if (obstacle.isPresent()) {
             throw new TierException(obstacle.get());
         }
         PolicyRecord record = records.register(policy.name(), text);
         // A planned capacity policy embeds the holds at planning time, so it is recompiled.
-        PolicyVersion version = policy.applies().beside()
+        PolicyVersion version = policy.applies().capacityOverlay()
                 ? compile(record)
                 : new PolicyVersion(policy, record.number());
         compiled.put(policy.name(), version);
         frozen.remove(policy.name());
         // Only idle policies of the primary can overlap, and this site's own wins.
         overlapping(policy).forEach(this::remove);
-        return below(version);
+        return withInheritedHolds(version);
     }
 
     /** Puts the other site's policy in force. If this site refuses its text, it is frozen and still holds its buckets. */
     synchronized void adopt(String name, String text) throws StateTable.Overridden {
-        SyncRecord sync = sync(name);
+        SyncRecord sync = syncRecord(name);
         for (String other : overlapping(
                 compiler.reread(new PolicyRecord(name, 0, text, Instant.EPOCH), prices).policy())) {
             // An overlapping policy that is itself replicated is about to be updated or removed.
@@ -146,8 +146,8 @@ public final class PolicyRegistry implements PolicyVersions {
     }
 
     /** The version that a text would be, for a plan that changes nothing. */
-    public PolicyVersion unregistered(Policy policy) {
-        return below(new PolicyVersion(policy, records.newest(policy.name()).map(PolicyRecord::number).orElse(0L) + 1));
+    public PolicyVersion previewVersion(Policy policy) {
+        return withInheritedHolds(new PolicyVersion(policy, records.activeVersion(policy.name()).map(PolicyRecord::number).orElse(0L) + 1));
     }
 
     /** Ends a policy; moves that it has planned and that are not committed are given up. */
@@ -173,15 +173,15 @@ public final class PolicyRegistry implements PolicyVersions {
     }
 
     /** Returns why a valid policy cannot be activated now, with the remedy. */
-    public Optional<String> obstacle(Policy policy) {
-        return overlap(policy).or(() -> strangeSite(policy)).or(() -> unprotectable(policy))
-                .or(() -> aheadOfFormat(policy))
-                .or(() -> limits.obstacle(policy));
+    public Optional<String> activationProblem(Policy policy) {
+        return overlapProblem(policy).or(() -> unknownSiteProblem(policy)).or(() -> protectionProblem(policy))
+                .or(() -> formatLevelProblem(policy))
+                .or(() -> limits.activationProblem(policy));
     }
 
-    private Optional<String> aheadOfFormat(Policy policy) {
+    private Optional<String> formatLevelProblem(Policy policy) {
         try {
-            if (policy.applies().beside()) {
+            if (policy.applies().capacityOverlay()) {
                 directory.levels().require(FormatLevel.V25, "a policy for all accounts");
             }
             return Optional.empty();
@@ -190,7 +190,7 @@ public final class PolicyRegistry implements PolicyVersions {
         }
     }
 
-    private Optional<String> unprotectable(Policy policy) {
+    private Optional<String> protectionProblem(Policy policy) {
         if (policy.protect().isOn()) {
             try {
                 directory.levels().require(FormatLevel.V25, "\"protect\"");
@@ -202,7 +202,7 @@ public final class PolicyRegistry implements PolicyVersions {
         return policy.protect().target().filter(prices::isArchive)
                 .map(target -> protects + target + ", whose class is an archive: a restore would wait hours for every"
                         + " object; name a target that can be read at once")
-                .or(() -> policy.protect().target().filter(this::isEmptied)
+                .or(() -> policy.protect().target().filter(this::isBeingEvacuated)
                         .map(target -> protects + target + ", which is being emptied; name another target, or keep"
                                 + " this one with: spillway job cancel evacuation:" + target));
     }
@@ -212,17 +212,17 @@ public final class PolicyRegistry implements PolicyVersions {
         return directory.site(namespace).map(SealedSite::name);
     }
 
-    private SyncRecord sync(String policy) {
+    private SyncRecord syncRecord(String policy) {
         return new SyncRecord(directory, NamespaceName.of(policy));
     }
 
     /** A policy that came from the other site names this one. It keeps the buckets replicated after a promotion. */
-    private boolean meansPair(Policy policy, String named, String otherSite) {
-        return named.equals(otherSite) || sync(policy.name()).find(SyncRecord.OWN_NAME).equals(Optional.of(named));
+    private boolean namesEitherSite(Policy policy, String named, String otherSite) {
+        return named.equals(otherSite) || syncRecord(policy.name()).find(SyncRecord.OWN_NAME).equals(Optional.of(named));
     }
 
     private boolean replicatesTo(Policy policy, String site) {
-        return policy.replicate().filter(named -> meansPair(policy, named, site)).isPresent();
+        return policy.replicate().filter(named -> namesEitherSite(policy, named, site)).isPresent();
     }
 
     /** Whether the bucket's policy replicates it to the site. */
@@ -237,7 +237,7 @@ public final class PolicyRegistry implements PolicyVersions {
                 .filter(policy -> policy.strict() && replicatesTo(policy, site)).isPresent();
     }
 
-    private Optional<String> strangeSite(Policy policy) {
+    private Optional<String> unknownSiteProblem(Policy policy) {
         Map<String, String> named = new LinkedHashMap<>();
         policy.replicate().ifPresent(site -> named.put(site, "\"replicate: " + site + "\""));
         for (Rule rule : policy.rules()) {
@@ -246,7 +246,7 @@ public final class PolicyRegistry implements PolicyVersions {
             }
         }
         Optional<String> known = named.isEmpty() ? Optional.empty() : otherSite(NamespaceName.of(policy.name()));
-        return named.keySet().stream().filter(site -> known.filter(other -> meansPair(policy, site, other)).isEmpty())
+        return named.keySet().stream().filter(site -> known.filter(other -> namesEitherSite(policy, site, other)).isEmpty())
                 .findFirst()
                 .map(site -> "policy %s says %s, and there is no site %s; ".formatted(policy.name(), named.get(site),
                         site)
@@ -256,14 +256,14 @@ public final class PolicyRegistry implements PolicyVersions {
     }
 
     /** Which other policy governs a container that this one would, and what to do; a bucket has one policy. */
-    private Optional<String> overlap(Policy policy) {
+    private Optional<String> overlapProblem(Policy policy) {
         if (NamespaceName.local(policy.name()).equals(BucketLifecycles.NAME)) {
             return Optional.of("policy " + BucketLifecycles.NAME
                     + " would have the name of what S3 clients set for their buckets; choose another name");
         }
         for (PolicyRecord other : records.list()) {
             Optional<Scope.Overlap> meet = other.policy().equals(policy.name())
-                    || sync(other.policy()).isIdle(StateKind.POLICIES, other.policy())
+                    || syncRecord(other.policy()).isIdle(StateKind.POLICIES, other.policy())
                             ? Optional.empty()
                             : newest(other.policy())
                                     .flatMap(known -> policy.applies().overlapWith(known.policy().applies()));
@@ -272,7 +272,7 @@ public final class PolicyRegistry implements PolicyVersions {
                         .of("policy %s would govern buckets %s of account %s, and policy %s, version %d, governs %s"
                                 .formatted(policy.name(), meet.get().mine(), meet.get().account(), other.policy(),
                                         other.number(), meet.get().theirs())
-                                + "; a bucket has one " + (policy.applies().beside() ? "capacity " : "")
+                                + "; a bucket has one " + (policy.applies().capacityOverlay() ? "capacity " : "")
                                 + "policy: put the rules into that one, or narrow \"applies\" of either");
             }
         }
@@ -284,14 +284,14 @@ public final class PolicyRegistry implements PolicyVersions {
      * in the class or shown with it, else the one that is called like it, such as {@code glacier}.
      */
     public Optional<String> targetOf(NamespaceName namespace, String storageClass) {
-        return Optional.ofNullable(storageClasses.get(storageClass)).map(namespace::qualify).filter(this::isThere)
+        return Optional.ofNullable(storageClasses.get(storageClass)).map(namespace::qualify).filter(this::targetExists)
                 .or(() -> prices.places().entrySet().stream()
                         .filter(place -> place.getValue().storageClass().equalsIgnoreCase(storageClass))
                         .map(Map.Entry::getKey).filter(namespace::contains).sorted().findFirst())
                 .or(() -> targets.list().stream()
                         .filter(target -> OpenTargets.shownClass(target).equalsIgnoreCase(storageClass))
                         .map(TargetRecord::name).filter(namespace::contains).findFirst())
-                .or(() -> Optional.of(namespace.qualify(nameFor(storageClass))).filter(this::isThere))
+                .or(() -> Optional.of(namespace.qualify(nameFor(storageClass))).filter(this::targetExists))
                 .or(() -> pairShownAs(namespace, storageClass));
     }
 
@@ -316,12 +316,12 @@ public final class PolicyRegistry implements PolicyVersions {
     }
 
     /** The targets to which lifecycle rules of an account may move nothing. */
-    Set<String> closedTo(String account) {
+    Set<String> targetsDeniedTo(String account) {
         return targets.list().stream().filter(record -> !TargetRequest.isOpenTo(account, record.settings()))
                 .map(TargetRecord::name).collect(Collectors.toSet());
     }
 
-    private boolean isThere(String target) {
+    private boolean targetExists(String target) {
         return TargetRecords.members(target).stream().allMatch(name -> targets.find(name).isPresent());
     }
 
@@ -331,21 +331,21 @@ public final class PolicyRegistry implements PolicyVersions {
 
     @Override
     public Optional<MovePrice> price(String target) {
-        return prices.move(target);
+        return prices.movePrice(target);
     }
 
     @Override
     public Optional<PolicyVersion> governing(String account, String container) {
         return records.list().stream().map(PolicyRecord::policy).flatMap(policy -> asWritten(policy).stream())
-                .filter(version -> !version.policy().applies().beside()
+                .filter(version -> !version.policy().applies().capacityOverlay()
                         && version.policy().applies().covers(account, container))
                 .findFirst();
     }
 
     /** The capacity policy for all accounts that covers a bucket. */
-    public Optional<PolicyVersion> beside(String account, String container) {
+    public Optional<PolicyVersion> capacityPolicyFor(String account, String container) {
         return inForce().stream().filter(
-                version -> version.policy().applies().beside() && version.policy().applies().covers(account, container))
+                version -> version.policy().applies().capacityOverlay() && version.policy().applies().covers(account, container))
                 .findFirst();
     }
 
@@ -353,7 +353,7 @@ public final class PolicyRegistry implements PolicyVersions {
     public List<String> destinations(NamespaceName namespace) {
         return targets.list().stream().filter(target -> !"on".equals(target.settings().get(TargetOptions.READ_ONLY)))
                 .map(TargetRecord::name)
-                .filter(name -> namespace.contains(name) && !isEmptied(name))
+                .filter(name -> namespace.contains(name) && !isBeingEvacuated(name))
                 .sorted(Comparator.comparing(this::isArchive)).map(NamespaceName::local).toList();
     }
 
@@ -362,14 +362,14 @@ public final class PolicyRegistry implements PolicyVersions {
     }
 
     /** Whether a target is being emptied, so that no rule moves anything there. */
-    public boolean isEmptied(String target) {
+    public boolean isBeingEvacuated(String target) {
         return TargetRecords.members(target).stream().flatMap(name -> targets.find(name).stream())
                 .anyMatch(record -> EvacuationSetting.of(record.settings()).isPresent());
     }
 
     /** Returns a warning for each of the policy's targets that is being evacuated. */
-    public List<String> goingNowhere(Policy policy) {
-        return emptied(policy)
+    public List<String> evacuationWarnings(Policy policy) {
+        return evacuatingTargets(policy)
                 .map(target -> "target " + target + " is being emptied, so policy " + policy.name()
                         + " moves nothing there; name another target in the policy, or keep this one with: spillway job cancel"
                         + " evacuation:" + target)
@@ -377,45 +377,45 @@ public final class PolicyRegistry implements PolicyVersions {
     }
 
     /** The targets being emptied to which a policy would move objects. */
-    Stream<String> emptied(Policy policy) {
-        return policy.targets().filter(this::isEmptied);
+    Stream<String> evacuatingTargets(Policy policy) {
+        return policy.targets().filter(this::isBeingEvacuated);
     }
 
     /**
      * Raises an alarm for each policy in force that names a target which is being emptied, and one for all S3 lifecycles that do; clears
      * the others.
      */
-    public void lookAtEmptied(AlarmBook alarms) {
+    public void updateEvacuationAlarms(AlarmBook alarms) {
         inForce().stream().map(PolicyVersion::policy)
-                .forEach(policy -> tell(alarms, policy.name(), goingNowhere(policy)));
-        boolean any = targets.list().stream().map(TargetRecord::name).anyMatch(this::isEmptied);
-        tell(alarms, BucketLifecycles.NAME, any ? lifecycles.goingNowhere() : List.of());
+                .forEach(policy -> updateTargetAlarm(alarms, policy.name(), evacuationWarnings(policy)));
+        boolean any = targets.list().stream().map(TargetRecord::name).anyMatch(this::isBeingEvacuated);
+        updateTargetAlarm(alarms, BucketLifecycles.NAME, any ? lifecycles.evacuationWarnings() : List.of());
     }
 
-    private static void tell(AlarmBook alarms, String policy, List<String> reasons) {
+    private static void updateTargetAlarm(AlarmBook alarms, String policy, List<String> reasons) {
         if (reasons.isEmpty()) {
-            alarms.clear(targetsOf(policy));
+            alarms.clear(targetsAlarmSubject(policy));
         } else {
-            alarms.raise(targetsOf(policy), String.join("; ", reasons));
+            alarms.raise(targetsAlarmSubject(policy), String.join("; ", reasons));
         }
     }
 
     /** Raises an alarm if the policy names an unknown site, and otherwise clears it. */
-    void lookAtSite(Policy policy, AlarmBook alarms) {
-        strangeSite(policy).ifPresentOrElse(reason -> alarms.raise(siteOf(policy.name()), reason),
-                () -> alarms.clear(siteOf(policy.name())));
+    void updateSiteAlarm(Policy policy, AlarmBook alarms) {
+        unknownSiteProblem(policy).ifPresentOrElse(reason -> alarms.raise(siteAlarmSubject(policy.name()), reason),
+                () -> alarms.clear(siteAlarmSubject(policy.name())));
     }
 
-    static String targetsOf(String policy) {
+    static String targetsAlarmSubject(String policy) {
         return "targets of policy " + policy;
     }
 
-    static String siteOf(String policy) {
+    static String siteAlarmSubject(String policy) {
         return "site of policy " + policy;
     }
 
     /** The policies in force that move objects to this target, keep a copy there, or protect to it. */
-    public List<String> movingTo(String target) {
+    public List<String> policiesUsing(String target) {
         return inForce().stream().map(PolicyVersion::policy)
                 .filter(policy -> policy.targets().anyMatch(target::equals)).map(Policy::name).toList();
     }
@@ -443,7 +443,7 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** Returns when the policy was paused, or empty if it is not paused. */
     Optional<Instant> pausedSince(String policy) {
-        return policy.equals(BucketLifecycles.NAME) || BucketLifecycles.isOne(policy)
+        return policy.equals(BucketLifecycles.NAME) || BucketLifecycles.isLifecyclePolicy(policy)
                 ? lifecycles.pausedSince(policy)
                 : records.timing(policy).flatMap(PolicyRecords.Timing::paused);
     }
@@ -456,20 +456,20 @@ public final class PolicyRegistry implements PolicyVersions {
 
     @Override
     public Optional<PolicyVersion> newest(String policy) {
-        return BucketLifecycles.isOne(policy) ? lifecycles.newest(policy) : asWritten(policy).map(this::below);
+        return BucketLifecycles.isLifecyclePolicy(policy) ? lifecycles.newest(policy) : asWritten(policy).map(this::withInheritedHolds);
     }
 
-    private PolicyVersion below(PolicyVersion version) {
-        return !version.policy().applies().beside()
+    private PolicyVersion withInheritedHolds(PolicyVersion version) {
+        return !version.policy().applies().capacityOverlay()
                 ? version
-                : new PolicyVersion(CapacityPolicy.below(version.policy(),
+                : new PolicyVersion(CapacityPolicy.yieldingTo(version.policy(),
                         records.list().stream().flatMap(record -> asWritten(record.policy()).stream())
                                 .map(PolicyVersion::policy).toList()),
                         version.number());
     }
 
     private Optional<PolicyVersion> asWritten(String policy) {
-        Optional<PolicyRecord> record = records.newest(policy);
+        Optional<PolicyRecord> record = records.activeVersion(policy);
         if (record.isEmpty()) {
             return Optional.empty();
         }
@@ -484,8 +484,8 @@ public final class PolicyRegistry implements PolicyVersions {
 
     /** A registered text has passed a check; one that this release refuses still holds what it governs. */
     private PolicyVersion compile(PolicyRecord record) {
-        Standing standing = compiler.reread(record, prices);
-        if (standing instanceof Standing.Frozen(_, var problems)) {
+        LoadedPolicy standing = compiler.reread(record, prices);
+        if (standing instanceof LoadedPolicy.Frozen(_, var problems)) {
             frozen.put(record.policy(), "version " + record.number() + " is frozen, since this release refuses line "
                     + problems.getFirst().line() + ": " + problems.getFirst().message()
                     + ". Its buckets are held and nothing of them moves. Correct the file and put it in force again");

@@ -29,7 +29,7 @@ import io.spillway.policy.Rule;
 import io.spillway.policy.Schedule;
 import io.spillway.policy.lifecycle.LifecyclePolicy;
 import io.spillway.tier.engine.TieringEngine;
-import io.spillway.tier.run.RunCourse;
+import io.spillway.tier.run.RunControl;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.RunRequest.Reach;
 import io.spillway.tiering.TierException;
@@ -45,20 +45,20 @@ public final class PolicyScheduler implements AutoCloseable {
     /** The schedule start that marks a policy as on-demand only. Applying the policy starts its schedule. */
     static final Instant UNSCHEDULED = Instant.parse("9999-01-01T00:00:00Z");
     /** More queued runs suggest a runaway script. */
-    private static final int WAITING = 16;
+    private static final int MAX_QUEUED_RUNS = 16;
     /** The longest sleep, also after a failure: a clock that was set ahead is noticed after that. */
-    private static final Duration LONGEST_REST = Duration.ofSeconds(20);
+    private static final Duration MAX_SLEEP = Duration.ofSeconds(20);
     /** A run that is due already may have to wait for another one. */
-    private static final Duration SHORTEST_REST = Duration.ofSeconds(1);
+    private static final Duration MIN_SLEEP = Duration.ofSeconds(1);
     /**
      * The interval between capacity runs while the pool is above its watermark. A multiple of the last run's duration
      * is added, because a run may read all objects.
      */
-    private static final Duration PRESSED_EVERY = Duration.ofMinutes(1);
-    private static final int PRESSED_REST = 4;
+    private static final Duration CAPACITY_RUN_INTERVAL = Duration.ofMinutes(1);
+    private static final int CAPACITY_PAUSE_FACTOR = 4;
     /** A restart repeats at most this much of a run. */
-    private static final Duration NOTED_EVERY = Duration.ofSeconds(5);
-    private static final Duration CLOSING = Duration.ofSeconds(4);
+    private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(4);
     /** S3 runs lifecycles at midnight UTC. */
     private static final Schedule MIDNIGHT = new Schedule.Every(Duration.ofDays(1));
     private static final Logger LOG = LoggerFactory.getLogger(PolicyScheduler.class);
@@ -67,26 +67,26 @@ public final class PolicyScheduler implements AutoCloseable {
     private final PolicyRegistry policies;
     private final PolicyRecords records;
     private final Clock clock;
-    private final BooleanSupplier turn;
+    private final BooleanSupplier isLeader;
     /** Saves all nodes' recent reads, so that a run does not treat those objects as idle. */
     private final Runnable storeReads;
-    private final Line ofPolicies = new Line();
-    private final Line ofLifecycles = new Line();
+    private final RunQueue policyQueue = new RunQueue();
+    private final RunQueue lifecycleQueue = new RunQueue();
     private volatile boolean closed;
 
     /** A queue of runs that execute one at a time. */
-    private static final class Line {
+    private static final class RunQueue {
         private final Semaphore wake = new Semaphore(0);
         private volatile @Nullable PolicyRunRecord current;
         private volatile @Nullable Thread runner;
         /** When the current run was last checkpointed. Only the runner thread uses it. */
-        private long noted = System.nanoTime();
+        private long lastCheckpointAt = System.nanoTime();
     }
 
-    /** @param turn whether this node is the one that runs policies now */
+    /** @param isLeader whether this node is the one that runs policies now */
     public PolicyScheduler(TieringEngine engine, PolicyRegistry policies, PolicyRecords records, Clock clock,
-            BooleanSupplier turn, Runnable storeReads) {
-        this.turn = turn;
+            BooleanSupplier isLeader, Runnable storeReads) {
+        this.isLeader = isLeader;
         this.storeReads = storeReads;
         this.engine = engine;
         this.policies = policies;
@@ -96,45 +96,45 @@ public final class PolicyScheduler implements AutoCloseable {
 
     /** Begins to run what is due, in the background; runs that a stop cut short come first. */
     public synchronized void start() {
-        start("policy-runs", ofPolicies);
-        start("lifecycle-runs", ofLifecycles);
+        start("policy-runs", policyQueue);
+        start("lifecycle-runs", lifecycleQueue);
     }
 
-    private void start(String name, Line line) {
-        line.runner = Thread.ofPlatform().name(name).daemon().start(() -> {
+    private void start(String name, RunQueue queue) {
+        queue.runner = Thread.ofPlatform().name(name).daemon().start(() -> {
             while (!closed) {
-                long rest = LONGEST_REST.toMillis();
+                long sleepMillis = MAX_SLEEP.toMillis();
                 try {
-                    if (turn.getAsBoolean()) {
-                        runDue(line);
-                        rest = untilNext(line);
+                    if (isLeader.getAsBoolean()) {
+                        runDue(queue);
+                        sleepMillis = millisUntilNextRun(queue);
                         // Somebody may have removed the other site.
                         policies.inForce()
-                                .forEach(version -> policies.lookAtSite(version.policy(), engine.alarmBook()));
+                                .forEach(version -> policies.updateSiteAlarm(version.policy(), engine.alarmBook()));
                     }
                 } catch (RuntimeException e) {
                     LOG.warn("Policy runs failed and will be retried: {}", e.getMessage(), e);
                 }
-                rest(line, rest);
+                sleepUntilWoken(queue, sleepMillis);
             }
         });
     }
 
-    private Line line(String policy) {
-        return policy.equals(BucketLifecycles.NAME) ? ofLifecycles : ofPolicies;
+    private RunQueue queueFor(String policy) {
+        return policy.equals(BucketLifecycles.NAME) ? lifecycleQueue : policyQueue;
     }
 
-    private long untilNext(Line line) {
+    private long millisUntilNextRun(RunQueue queue) {
         Instant now = clock.instant();
-        long next = names(line).flatMap(policy -> next(policy).stream())
+        long next = policyNames(queue).flatMap(policy -> nextRunTime(policy).stream())
                 .mapToLong(due -> Duration.between(now, due).toMillis()).min().orElse(Long.MAX_VALUE);
-        return Math.clamp(next, SHORTEST_REST.toMillis(), LONGEST_REST.toMillis());
+        return Math.clamp(next, MIN_SLEEP.toMillis(), MAX_SLEEP.toMillis());
     }
 
-    private static void rest(Line line, long millis) {
+    private static void sleepUntilWoken(RunQueue queue, long millis) {
         try {
-            if (line.wake.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
-                line.wake.drainPermits();
+            if (queue.wake.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
+                queue.wake.drainPermits();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -147,14 +147,14 @@ public final class PolicyScheduler implements AutoCloseable {
      * @param joined whether an already queued run serves the request
      * @param behind the same policy's run that is still in progress
      */
-    public record Asked(PolicyRunRecord run, boolean joined, Optional<PolicyRunRecord> behind) {}
+    public record RequestedRun(PolicyRunRecord run, boolean joined, Optional<PolicyRunRecord> behind) {}
 
     /**
      * Queues a run.
      *
      * @param at the time as of which rules are evaluated; by default, the run's start
      */
-    public synchronized Asked ask(String policy, Optional<Instant> at) throws TierException {
+    public synchronized RequestedRun requestRun(String policy, Optional<Instant> at) throws TierException {
         Timing _ = timing(policy).orElseThrow(() -> notInForce(policy));
         requireUnpaused(policy);
         List<PolicyRunRecord> open = records.openRuns();
@@ -163,15 +163,15 @@ public final class PolicyScheduler implements AutoCloseable {
         Optional<PolicyRunRecord> waiting = open.stream().filter(run -> run.policy().equals(policy)
                 && run.state() == State.WAITING && at.map(run.instant()::equals).orElse(true)).findFirst();
         if (waiting.isPresent()) {
-            return new Asked(waiting.get(), true, running);
+            return new RequestedRun(waiting.get(), true, running);
         }
-        if (open.size() >= WAITING) {
-            throw new TierException(WAITING + " runs are waiting already; try again when some are over");
+        if (open.size() >= MAX_QUEUED_RUNS) {
+            throw new TierException(MAX_QUEUED_RUNS + " runs are waiting already; try again when some are over");
         }
         Instant now = now();
-        PolicyRunRecord run = enter(policy, Trigger.PERSON, at.orElse(now), now);
-        line(policy).wake.release();
-        return new Asked(run, false, running);
+        PolicyRunRecord run = enqueue(policy, Trigger.PERSON, at.orElse(now), now);
+        queueFor(policy).wake.release();
+        return new RequestedRun(run, false, running);
     }
 
     /**
@@ -179,8 +179,8 @@ public final class PolicyScheduler implements AutoCloseable {
      *
      * @throws TierException if the text deletes or replicates: that is applied only after its plan was shown
      */
-    public synchronized Asked askOnce(Policy policy, String text, Optional<Instant> at) throws TierException {
-        Optional<String> obstacle = policies.obstacle(policy);
+    public synchronized RequestedRun registerAndRequestRun(Policy policy, String text, Optional<Instant> at) throws TierException {
+        Optional<String> obstacle = policies.activationProblem(policy);
         if (obstacle.isPresent()) {
             throw new TierException(obstacle.get());
         }
@@ -209,9 +209,9 @@ public final class PolicyScheduler implements AutoCloseable {
         }
         policies.register(policy, text);
         if (!inForce) {
-            records.time(policy.name(), new Timing(Optional.empty(), UNSCHEDULED));
+            records.setTiming(policy.name(), new Timing(Optional.empty(), UNSCHEDULED));
         }
-        return ask(policy.name(), at);
+        return requestRun(policy.name(), at);
     }
 
     private void requireUnpaused(String policy) throws TierException {
@@ -226,12 +226,12 @@ public final class PolicyScheduler implements AutoCloseable {
         return new TierException("no policy \"" + policy + "\" is in force; spillway policy list shows which are");
     }
 
-    private PolicyRunRecord enter(String policy, Trigger trigger, Instant instant, Instant asked) {
+    private PolicyRunRecord enqueue(String policy, Trigger trigger, Instant instant, Instant asked) {
         long number = records.runs(policy).stream().mapToLong(PolicyRunRecord::number).max().orElse(0) + 1;
-        long version = records.newest(policy).map(PolicyRecord::number).orElse(0L);
+        long version = records.activeVersion(policy).map(PolicyRecord::number).orElse(0L);
         var run = new PolicyRunRecord(policy, number, trigger, State.WAITING, version, instant, asked,
-                Optional.empty(), Optional.empty(), RunCourse.NOTHING, Optional.empty());
-        records.record(run);
+                Optional.empty(), Optional.empty(), RunControl.EMPTY_REPORT, Optional.empty());
+        records.saveRun(run);
         return run;
     }
 
@@ -255,14 +255,14 @@ public final class PolicyScheduler implements AutoCloseable {
                 : policies.newest(policy).map(version -> version.policy().run());
     }
 
-    private Stream<String> names(Line line) {
-        return line == ofPolicies
+    private Stream<String> policyNames(RunQueue queue) {
+        return queue == policyQueue
                 ? records.list().stream().map(PolicyRecord::policy)
-                : policies.lifecycles().any() ? Stream.of(BucketLifecycles.NAME) : Stream.empty();
+                : policies.lifecycles().hasAny() ? Stream.of(BucketLifecycles.NAME) : Stream.empty();
     }
 
     /** When the policy runs next by the clock; empty while it is paused, frozen or not in force. */
-    public Optional<Instant> next(String policy) {
+    public Optional<Instant> nextRunTime(String policy) {
         return timing(policy)
                 .filter(timing -> timing.paused().isEmpty() && !timing.counted().equals(UNSCHEDULED)
                         && !policies.isFrozen(policy))
@@ -271,43 +271,43 @@ public final class PolicyScheduler implements AutoCloseable {
 
     /** Executes scheduled and requested runs until none is queued, and returns their number. */
     public int runDue() {
-        return runDue(ofPolicies) + runDue(ofLifecycles);
+        return runDue(policyQueue) + runDue(lifecycleQueue);
     }
 
-    private int runDue(Line line) {
-        int over = 0;
-        enterDue(line);
-        Optional<PolicyRunRecord> next = first(line);
+    private int runDue(RunQueue queue) {
+        int completed = 0;
+        enqueueDue(queue);
+        Optional<PolicyRunRecord> next = nextQueuedRun(queue);
         while (next.isPresent() && !closed) {
             run(next.get());
-            over++;
-            enterDue(line);
-            next = first(line);
+            completed++;
+            enqueueDue(queue);
+            next = nextQueuedRun(queue);
         }
-        return over;
+        return completed;
     }
 
     /** Returns an interrupted run first, and otherwise the one that was due earliest. */
-    private Optional<PolicyRunRecord> first(Line line) {
-        return records.openRuns().stream().filter(run -> line(run.policy()) == line)
+    private Optional<PolicyRunRecord> nextQueuedRun(RunQueue queue) {
+        return records.openRuns().stream().filter(run -> queueFor(run.policy()) == queue)
                 .min(Comparator.comparing(PolicyRunRecord::state).reversed().thenComparing(PolicyRunRecord::asked));
     }
 
-    private synchronized void enterDue(Line line) {
+    private synchronized void enqueueDue(RunQueue queue) {
         Instant now = now();
-        for (String policy : names(line).toList()) {
+        for (String policy : policyNames(queue).toList()) {
             Optional<Timing> timing = timing(policy);
             if (timing.isPresent() && timing.get().counted().isAfter(now)
                     && !timing.get().counted().equals(UNSCHEDULED)) {
                 // The clock was set back, and the policy would otherwise not run until it caught up.
-                records.time(policy, new Timing(timing.get().paused(), now));
+                records.setTiming(policy, new Timing(timing.get().paused(), now));
             }
-            Optional<Instant> due = next(policy).filter(next -> !next.isAfter(now));
+            Optional<Instant> due = nextRunTime(policy).filter(next -> !next.isAfter(now));
             if (due.isPresent() && records.openRuns().stream().noneMatch(
                     run -> run.policy().equals(policy) && run.trigger() == Trigger.CLOCK)) {
-                enter(policy, Trigger.CLOCK, now, due.get());
-            } else if (line == ofPolicies && policies.newest(policy).filter(this::hasToFreeSpace).isPresent()) {
-                enter(policy, Trigger.CAPACITY, now, now);
+                enqueue(policy, Trigger.CLOCK, now, due.get());
+            } else if (queue == policyQueue && policies.newest(policy).filter(this::hasToFreeSpace).isPresent()) {
+                enqueue(policy, Trigger.CAPACITY, now, now);
             }
         }
     }
@@ -315,14 +315,14 @@ public final class PolicyScheduler implements AutoCloseable {
     private boolean hasToFreeSpace(PolicyVersion version) {
         String name = version.policy().name();
         try {
-            return engine.isUnderPressure(version.policy()) && version.policy().applies().beside()
-                    && next(name).isPresent()
+            return engine.isUnderPressure(version.policy()) && version.policy().applies().capacityOverlay()
+                    && nextRunTime(name).isPresent()
                     && records.runs(name).stream().noneMatch(run -> run.state().isOpen()
                             || run.trigger() == Trigger.CAPACITY && run.version() == version.number()
                                     && Duration.between(run.ended().orElse(run.asked()), now()).abs()
-                                            .compareTo(PRESSED_EVERY.plus(
+                                            .compareTo(CAPACITY_RUN_INTERVAL.plus(
                                                     Duration.between(run.instant(), run.ended().orElse(run.instant()))
-                                                            .multipliedBy(PRESSED_REST))) < 0);
+                                                            .multipliedBy(CAPACITY_PAUSE_FACTOR))) < 0);
         } catch (ObjectStoreException e) {
             LOG.warn("The marks of policy {} cannot be checked now: {}", name, e.getMessage());
             return false;
@@ -332,7 +332,7 @@ public final class PolicyScheduler implements AutoCloseable {
     private void run(PolicyRunRecord entered) {
         try {
             // Any policy, since lifecycles and capacity policies borrow the holds of others.
-            if (policies.inForce().stream().map(PolicyVersion::policy).anyMatch(Policy::mayAskForReads)) {
+            if (policies.inForce().stream().map(PolicyVersion::policy).anyMatch(Policy::mayDependOnReads)) {
                 storeReads.run();
             }
             if (entered.policy().equals(BucketLifecycles.NAME)) {
@@ -340,34 +340,34 @@ public final class PolicyScheduler implements AutoCloseable {
                 return;
             }
             PolicyRunRecord run = entered;
-            Optional<PolicyVersion> version = admitted(run);
+            Optional<PolicyVersion> version = runnableVersion(run);
             while (version.isPresent()) {
-                boolean goesOn = run.state() == State.RUNNING && run.version() == version.get().number();
-                Course course = new Course(begin(run, version.get(), goesOn), version.get());
+                boolean resumes = run.state() == State.RUNNING && run.version() == version.get().number();
+                RunCheckpointer course = new RunCheckpointer(markRunning(run, version.get(), resumes), version.get());
                 RunReport report = engine.run(
                         new RunRequest(version.get(), course.run.instant(), reach(course.run)), course);
                 run = course.run;
                 if (closed) {
                     return;
                 }
-                version = admitted(run);
+                version = runnableVersion(run);
                 if (version.isPresent() && version.get().number() == run.version()) {
-                    done(run, report);
+                    recordCompletion(run, report);
                     return;
                 }
                 // The policy changed, so the run restarts with the new version.
             }
-            end(run, "the policy was paused or removed");
+            recordFailure(run, "the policy was paused or removed");
         } catch (ObjectStoreException e) {
-            end(entered, Objects.requireNonNullElse(e.getMessage(), e.toString()));
+            recordFailure(entered, Objects.requireNonNullElse(e.getMessage(), e.toString()));
         } catch (RuntimeException | StackOverflowError e) {
             // An immediate retry would fail again and starve the other policies.
             LOG.error("run {} of policy {} failed because of an internal error", entered.number(), entered.policy(), e);
-            end(entered, "internal error, see the appliance's log: " + e);
-            engine.alarmBook().raise(failed(entered.policy()), "run " + entered.number()
+            recordFailure(entered, "internal error, see the appliance's log: " + e);
+            engine.alarmBook().raise(lastRunAlarmSubject(entered.policy()), "run " + entered.number()
                     + " ended early because of an internal error; the log has more. The policy runs again at its next time");
         } finally {
-            line(entered.policy()).current = null;
+            queueFor(entered.policy()).current = null;
         }
     }
 
@@ -375,60 +375,60 @@ public final class PolicyScheduler implements AutoCloseable {
     private void runLifecycles(PolicyRunRecord entered) throws ObjectStoreException {
         Instant now = now();
         Instant instant = LifecyclePolicy.midnight(entered.instant().isAfter(now) ? entered.instant() : now);
-        PolicyRunRecord run = entered.running(0, entered.passed(), entered.report());
-        records.record(run);
-        ofLifecycles.current = run;
+        PolicyRunRecord run = entered.withProgress(0, entered.passed(), entered.report());
+        records.saveRun(run);
+        lifecycleQueue.current = run;
         var lifecycles = new LifecycleRun(engine, policies.lifecycles(), instant,
                 instant.isAfter(now) ? Reach.EVERYTHING : Reach.CHANGED, entered.report(), () -> !closed);
         String passed = entered.passed().map(ContainerName::value).orElse("");
         for (ContainerEntry container : policies.lifecycles().buckets()) {
             if (container.name().value().compareTo(passed) > 0) {
-                RunReport soFar = lifecycles.container(container);
+                RunReport soFar = lifecycles.runBucket(container);
                 if (closed) {
                     return;
                 }
-                run = run.running(0, Optional.of(container.name()), soFar);
-                note(run);
+                run = run.withProgress(0, Optional.of(container.name()), soFar);
+                checkpoint(run);
             }
         }
-        done(run, lifecycles.report());
+        recordCompletion(run, lifecycles.report());
         // Clients may have named another storage class since.
-        policies.lookAtEmptied(engine.alarmBook());
+        policies.updateEvacuationAlarms(engine.alarmBook());
     }
 
-    private void done(PolicyRunRecord run, RunReport report) {
-        records.record(run.ended(now(), report, Optional.empty()));
-        tell(run.policy(), report.passedOver());
+    private void recordCompletion(PolicyRunRecord run, RunReport report) {
+        records.saveRun(run.ended(now(), report, Optional.empty()));
+        updateSkippedAlarm(run.policy(), report.skippedBuckets());
     }
 
-    private void tell(String policy, List<String> passedOver) {
+    private void updateSkippedAlarm(String policy, List<String> passedOver) {
         if (passedOver.isEmpty()) {
-            engine.alarmBook().clear(failed(policy));
+            engine.alarmBook().clear(lastRunAlarmSubject(policy));
         } else {
-            engine.alarmBook().raise(failed(policy), passedOver.getFirst() + (passedOver.size() == 1
+            engine.alarmBook().raise(lastRunAlarmSubject(policy), passedOver.getFirst() + (passedOver.size() == 1
                     ? ""
                     : "; and " + (passedOver.size() - 1) + " more, see: spillway policy history " + policy));
         }
     }
 
     /** Raises again, after a restart, the alarms for buckets that the last runs skipped. */
-    public void tellOfLastRuns() {
-        Stream.concat(names(ofPolicies), names(ofLifecycles))
+    public void restoreLastRunAlarms() {
+        Stream.concat(policyNames(policyQueue), policyNames(lifecycleQueue))
                 .forEach(policy -> records.runs(policy).stream().filter(run -> run.state() == State.DONE).findFirst()
-                        .ifPresent(run -> tell(policy, run.report().passedOver())));
+                        .ifPresent(run -> updateSkippedAlarm(policy, run.report().skippedBuckets())));
     }
 
-    private void note(PolicyRunRecord run) {
-        Line line = line(run.policy());
-        line.current = run;
-        if (System.nanoTime() - line.noted > NOTED_EVERY.toNanos()) {
-            records.record(run);
-            line.noted = System.nanoTime();
+    private void checkpoint(PolicyRunRecord run) {
+        RunQueue queue = queueFor(run.policy());
+        queue.current = run;
+        if (System.nanoTime() - queue.lastCheckpointAt > CHECKPOINT_INTERVAL.toNanos()) {
+            records.saveRun(run);
+            queue.lastCheckpointAt = System.nanoTime();
         }
     }
 
     /** The subject of the alarm about a policy's last run. */
-    static String failed(String policy) {
+    static String lastRunAlarmSubject(String policy) {
         return "policy " + policy + " in its last run";
     }
 
@@ -439,45 +439,45 @@ public final class PolicyScheduler implements AutoCloseable {
         return run.instant().isAfter(now()) || policies.isFrozen(run.policy()) ? Reach.EVERYTHING : Reach.CHANGED;
     }
 
-    private Optional<PolicyVersion> admitted(PolicyRunRecord run) {
+    private Optional<PolicyVersion> runnableVersion(PolicyRunRecord run) {
         return records.timing(run.policy()).filter(timing -> timing.paused().isEmpty())
                 .flatMap(_ -> policies.newest(run.policy()));
     }
 
-    private PolicyRunRecord begin(PolicyRunRecord run, PolicyVersion version, boolean goesOn) {
+    private PolicyRunRecord markRunning(PolicyRunRecord run, PolicyVersion version, boolean resumes) {
         Instant now = now();
         Instant instant = run.state() == State.WAITING && run.instant().isBefore(now) ? now : run.instant();
         var dated = new PolicyRunRecord(run.policy(), run.number(), run.trigger(), run.state(), run.version(), instant,
                 run.asked(), run.ended(), run.passed(), run.report(), run.problem());
-        PolicyRunRecord begun = dated.running(version.number(), goesOn ? run.passed() : Optional.empty(),
-                goesOn ? run.report() : RunCourse.NOTHING);
-        records.record(begun);
+        PolicyRunRecord begun = dated.withProgress(version.number(), resumes ? run.passed() : Optional.empty(),
+                resumes ? run.report() : RunControl.EMPTY_REPORT);
+        records.saveRun(begun);
         return begun;
     }
 
-    private void end(PolicyRunRecord run, String problem) {
-        PolicyRunRecord known = line(run.policy()).current;
-        records.record((known == null ? run : known).ended(now(), (known == null ? run : known).report(),
+    private void recordFailure(PolicyRunRecord run, String problem) {
+        PolicyRunRecord known = queueFor(run.policy()).current;
+        records.saveRun((known == null ? run : known).ended(now(), (known == null ? run : known).report(),
                 Optional.of(problem)));
     }
 
     /** Checkpoints a run's progress, and stops it when its policy version is no longer active. */
-    private final class Course implements RunCourse {
+    private final class RunCheckpointer implements RunControl {
         private final PolicyVersion version;
         private final Optional<ContainerName> after;
         private final RunReport before;
         private PolicyRunRecord run;
 
-        Course(PolicyRunRecord run, PolicyVersion version) {
+        RunCheckpointer(PolicyRunRecord run, PolicyVersion version) {
             this.run = run;
             this.version = version;
             this.after = run.passed();
             this.before = run.report();
-            line(run.policy()).current = run;
+            queueFor(run.policy()).current = run;
         }
 
         @Override
-        public Optional<ContainerName> after() {
+        public Optional<ContainerName> resumeAfter() {
             return after;
         }
 
@@ -487,20 +487,20 @@ public final class PolicyScheduler implements AutoCloseable {
         }
 
         @Override
-        public boolean goesOn() {
-            return !closed && admitted(run).filter(now -> now.number() == version.number()).isPresent();
+        public boolean shouldContinue() {
+            return !closed && runnableVersion(run).filter(now -> now.number() == version.number()).isPresent();
         }
 
         @Override
-        public void passed(ContainerName container, RunReport soFar) {
-            run = run.running(version.number(), Optional.of(container), soFar);
-            note(run);
+        public void onContainerDone(ContainerName container, RunReport soFar) {
+            run = run.withProgress(version.number(), Optional.of(container), soFar);
+            checkpoint(run);
         }
     }
 
     /** Returns a policy's stored runs, newest first, with live progress for the current one. */
     public List<PolicyRunRecord> history(String policy) {
-        PolicyRunRecord known = line(policy).current;
+        PolicyRunRecord known = queueFor(policy).current;
         return records.runs(policy).stream().map(run -> known != null && known.policy().equals(policy)
                 && known.number() == run.number() && run.state() == State.RUNNING ? known : run).toList();
     }
@@ -513,10 +513,10 @@ public final class PolicyScheduler implements AutoCloseable {
     public synchronized void pause(String policy) throws TierException {
         Timing timing = records.timing(policy).orElseThrow(() -> notInForce(policy));
         if (timing.paused().isEmpty()) {
-            records.time(policy, new Timing(Optional.of(now()), timing.counted()));
+            records.setTiming(policy, new Timing(Optional.of(now()), timing.counted()));
         } else if (timing.pausedByImport()) {
             // It becomes the operator's pause, which a run from a file does not end.
-            records.time(policy, new Timing(timing.paused(), UNSCHEDULED));
+            records.setTiming(policy, new Timing(timing.paused(), UNSCHEDULED));
         }
     }
 
@@ -524,9 +524,9 @@ public final class PolicyScheduler implements AutoCloseable {
     public synchronized void resume(String policy) throws TierException {
         Timing timing = records.timing(policy).orElseThrow(() -> notInForce(policy));
         if (timing.paused().isPresent()) {
-            records.time(policy, new Timing(Optional.empty(), now()));
+            records.setTiming(policy, new Timing(Optional.empty(), now()));
         }
-        line(policy).wake.release();
+        queueFor(policy).wake.release();
     }
 
     /** Whole milliseconds, which is what the directory keeps. */
@@ -543,11 +543,11 @@ public final class PolicyScheduler implements AutoCloseable {
     public void close() {
         closed = true;
         try {
-            for (Line line : List.of(ofPolicies, ofLifecycles)) {
-                Thread running = line.runner;
+            for (RunQueue queue : List.of(policyQueue, lifecycleQueue)) {
+                Thread running = queue.runner;
                 if (running != null) {
                     running.interrupt();
-                    running.join(CLOSING);
+                    running.join(SHUTDOWN_TIMEOUT);
                 }
             }
         } catch (InterruptedException e) {

@@ -33,7 +33,7 @@ public record PolicyTable(PolicyRegistry policies, PolicyRecords records, SiteDi
         Map<String, String> all = new HashMap<>();
         records.list().stream().filter(policy -> namespace.contains(policy.policy()))
                 .forEach(policy -> records.timing(policy.policy())
-                        .ifPresent(timing -> all.put(policy.policy(), Cbor.text(new Sent(policy.text(),
+                        .ifPresent(timing -> all.put(policy.policy(), Cbor.encodeBase64(new Sent(policy.text(),
                                 timing.paused().isPresent(), !timing.counted().equals(PolicyScheduler.UNSCHEDULED))))));
         return all;
     }
@@ -44,10 +44,10 @@ public record PolicyTable(PolicyRegistry policies, PolicyRecords records, SiteDi
             policies.remove(id);
             return;
         }
-        Sent sent = Cbor.parse(value.get(), Sent.class);
+        Sent sent = Cbor.decodeBase64(value.get(), Sent.class);
         Optional<Timing> before = records.timing(id);
         policies.adopt(id, sent.text);
-        records.time(id, new Timing(
+        records.setTiming(id, new Timing(
                 before.flatMap(Timing::paused).or(() -> Optional.of(clock.instant())).filter(_ -> sent.paused),
                 sent.scheduled
                         ? before.map(Timing::counted).filter(counted -> !counted.equals(PolicyScheduler.UNSCHEDULED))
@@ -79,7 +79,7 @@ public record PolicyTable(PolicyRegistry policies, PolicyRecords records, SiteDi
     public void unpair(String id) {
         if (new SyncRecord(directory, NamespaceName.of(id)).isSecondary() || governsKeptCopy(id)) {
             records.timing(id)
-                    .ifPresent(timing -> records.time(id, new Timing(Optional.of(clock.instant()), timing.counted())));
+                    .ifPresent(timing -> records.setTiming(id, new Timing(Optional.of(clock.instant()), timing.counted())));
         }
     }
 

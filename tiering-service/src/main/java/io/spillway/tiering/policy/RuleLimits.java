@@ -19,13 +19,13 @@ import io.spillway.tier.run.Retainer;
 /** What keeps valid rules from working on this appliance: its format level, its longest retention, and buckets without object lock. */
 public record RuleLimits(RegistryDirectory directory, Candidates candidates, Duration longestRetention) {
     /** This is early in the year in every time zone, so a retention until the year's end is longest from here. */
-    private static final Instant EARLY = Instant.parse("1970-01-02T00:00:00Z");
+    private static final Instant START_OF_YEAR = Instant.parse("1970-01-02T00:00:00Z");
     private static final int DAYS_PER_LEAP_DAY = 4 * 365;
-    private static final int NAMED = 5;
+    private static final int MAX_BUCKET_WARNINGS = 5;
 
-    Optional<String> obstacle(Policy policy) {
+    Optional<String> activationProblem(Policy policy) {
         try {
-            if (policy.asksForDerivedFacts() || policy.retains()) {
+            if (policy.dependsOnDerivedFacts() || policy.retains()) {
                 // A node of the last release would freeze the policy.
                 directory.levels().require(FormatLevel.V25, "a rule with folders, reads, calendar dates or \"retain\"");
             }
@@ -36,7 +36,7 @@ public record RuleLimits(RegistryDirectory directory, Candidates candidates, Dur
         long days = longestRetention.toDays();
         return policy.rules().stream()
                 .filter(rule -> rule.then() instanceof Action.Retain retain
-                        && Duration.between(EARLY, retain.date().from(EARLY)).toDays() > days
+                        && Duration.between(START_OF_YEAR, retain.date().from(START_OF_YEAR)).toDays() > days
                                 + Math.ceilDiv(days, DAYS_PER_LEAP_DAY))
                 .findFirst()
                 .map(rule -> "rule \"%s\" would lock objects for more than the %,d days of store.max-retention; shorten it, or raise that setting"
@@ -44,16 +44,16 @@ public record RuleLimits(RegistryDirectory directory, Candidates candidates, Dur
     }
 
     /** A sentence for each of the first buckets in which the policy cannot set its locks. */
-    public List<String> unlockable(PolicyVersion version) {
+    public List<String> missingObjectLockWarnings(PolicyVersion version) {
         List<String> found = new ArrayList<>();
         try {
             if (version.policy().retains()) {
-                GovernedContainers.each(candidates, bucket -> GovernedContainers.governs(version, bucket),
+                GovernedContainers.forEach(candidates, bucket -> GovernedContainers.governs(version, bucket),
                         Optional.empty(), bucket -> {
                             if (!candidates.hasObjectLock(bucket.ref())) {
-                                found.add(Retainer.unlockable(bucket.name().value()));
+                                found.add(Retainer.noObjectLockMessage(bucket.name().value()));
                             }
-                            return found.size() < NAMED;
+                            return found.size() < MAX_BUCKET_WARNINGS;
                         });
             }
         } catch (ObjectStoreException e) {

@@ -10,8 +10,8 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
-import io.spillway.policy.bill.Terms;
-import io.spillway.policy.bill.Terms.Stored;
+import io.spillway.policy.bill.BillingTerms;
+import io.spillway.policy.bill.BillingTerms.TargetUsage;
 import io.spillway.policy.forecast.Conditions;
 import io.spillway.policy.forecast.Conditions.Link;
 import io.spillway.tier.engine.TieringEngine;
@@ -22,24 +22,24 @@ import io.spillway.tiering.target.LineSpeeds;
 import io.spillway.tiering.target.OpenTargets;
 
 /** Gathers the state of this appliance that plans and estimates start from. */
-public record RunConditions(TieringEngine engine, PriceCatalog prices, Supplier<Map<String, Stored>> stored,
+public record RunConditions(TieringEngine engine, PriceCatalog prices, Supplier<Map<String, TargetUsage>> stored,
         LineSpeeds lines,
         OpenTargets targets, Conditions.Upkeep upkeep) {
     /** The prices, and what the targets hold. */
-    public Terms terms(BillRequest request, Instant from) throws TierException {
-        return prices.terms(request.staying().isPresent() ? request : request.staying(prices.disks()), from,
+    public BillingTerms terms(BillRequest request, Instant from) throws TierException {
+        return prices.terms(request.staying().isPresent() ? request : request.staying(prices.localDiskPrice()), from,
                 stored.get());
     }
 
     /** Adds the conditions of a policy's next run. If a capacity rule acts, this reads the policy's buckets. */
-    public Terms of(Policy policy, Terms terms) throws ObjectStoreException {
+    public BillingTerms of(Policy policy, BillingTerms terms) throws ObjectStoreException {
         return of(policy, terms, _ -> {});
     }
 
     /** @param notes receives the plan's notes on the pool's fill level */
-    public Terms of(Policy policy, Terms terms, Consumer<String> notes) throws ObjectStoreException {
+    public BillingTerms of(Policy policy, BillingTerms terms, Consumer<String> notes) throws ObjectStoreException {
         return terms
-                .under(new Conditions(Optional.of(engine.pressed(new PolicyVersion(policy, 0), terms.from(), notes)),
+                .withConditions(new Conditions(Optional.of(engine.previewUnderPressure(new PolicyVersion(policy, 0), terms.from(), notes)),
                         engine.spending().spent(policy, terms.from()), target -> link(target, terms.bytesPerSecond()),
                         Optional.of(upkeep)));
     }

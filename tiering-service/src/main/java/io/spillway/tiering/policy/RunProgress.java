@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 /** Counts and awaits the moves that a policy run has planned. */
 public final class RunProgress {
     /** The pause between counts is this multiple of the last count's duration. */
-    private static final int COUNTING_PAUSE = 40;
+    private static final int PAUSE_FACTOR = 40;
 
     private final TieringEngine engine;
-    private volatile @Nullable Counted counted;
+    private volatile @Nullable CachedCounts counted;
 
     public RunProgress(TieringEngine engine) {
         this.engine = engine;
@@ -40,19 +40,19 @@ public final class RunProgress {
     /** Counts the policy's intents by state. */
     public IntentCounts counts(PolicyRunRecord run, PolicyVersion version) throws ObjectStoreException {
         long begun = System.nanoTime();
-        IntentCounts counts = engine.counts(new RunRequest(version, run.instant(), Reach.EVERYTHING));
+        IntentCounts counts = engine.countIntents(new RunRequest(version, run.instant(), Reach.EVERYTHING));
         long now = System.nanoTime();
-        counted = new Counted(run.policy(), run.number(), counts, now + COUNTING_PAUSE * (now - begun));
+        counted = new CachedCounts(run.policy(), run.number(), counts, now + PAUSE_FACTOR * (now - begun));
         return counts;
     }
 
     /** Returns cached counts for polling, because counting reads every row. */
     public IntentCounts lastCounts(PolicyRunRecord run, PolicyVersion version) throws ObjectStoreException {
-        Counted last = counted;
+        CachedCounts last = counted;
         return last != null && last.policy.equals(run.policy()) && last.run == run.number()
-                && System.nanoTime() - last.againNanos < 0 ? last.counts : counts(run, version);
+                && System.nanoTime() - last.expiresAtNanos < 0 ? last.counts : counts(run, version);
     }
 
     /** The last counts and their expiry. */
-    private record Counted(String policy, long run, IntentCounts counts, long againNanos) {}
+    private record CachedCounts(String policy, long run, IntentCounts counts, long expiresAtNanos) {}
 }

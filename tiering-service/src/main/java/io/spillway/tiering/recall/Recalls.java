@@ -26,10 +26,10 @@ import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.directory.ContainerEntries;
-import io.spillway.line.Window;
+import io.spillway.line.ReadAheadWindow;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.price.Tariff;
-import io.spillway.policy.price.Tariff.Recall;
+import io.spillway.policy.price.Tariff.RecallEstimate;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.Segments;
 import io.spillway.tier.move.RecallWriter;
@@ -45,11 +45,11 @@ import org.jspecify.annotations.Nullable;
 /** Recalls objects from targets on a user's request. */
 public final class Recalls {
     /** How long rules leave a recalled object here when the request does not say. */
-    public static final Duration STAY = Duration.ofDays(30);
+    public static final Duration DEFAULT_PIN_DURATION = Duration.ofDays(30);
     /** The batch size of a recall by prefix. Each object takes two log entries. */
-    public static final int PAGE = 200;
+    public static final int PAGE_SIZE = 200;
     /** Each object takes several log entries, so small ones are not limited by bandwidth. */
-    private static final int ASSUMED_OBJECTS = 100;
+    private static final int ASSUMED_OBJECTS_PER_SECOND = 100;
 
     private final TieringEngine engine;
     private final ContainerEntries containers;
@@ -76,8 +76,8 @@ public final class Recalls {
      * Returns until when a recalled object stays local by default. Rounding up to a minute saves writes on repeated
      * requests.
      */
-    public Instant usualStay() {
-        return clock.instant().plus(STAY).truncatedTo(ChronoUnit.MINUTES).plus(Duration.ofMinutes(1));
+    public Instant defaultPinnedUntil() {
+        return clock.instant().plus(DEFAULT_PIN_DURATION).truncatedTo(ChronoUnit.MINUTES).plus(Duration.ofMinutes(1));
     }
 
     /**
@@ -90,11 +90,11 @@ public final class Recalls {
         ContainerRef container = bucket(bucket).ref();
         Candidate candidate = candidates.current(container, key)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchKey(bucket, key));
-        Instant usual = usualStay();
+        Instant usual = defaultPinnedUntil();
         Instant stays = wanted.or(() -> candidate.stays().filter(usual::isBefore)).orElse(usual);
         if (!candidate.stays().equals(Optional.of(stays))) {
             // Pin the object first, or a concurrent policy run could move it out again.
-            transitions.stay(container, List.of(candidate.generation()), stays);
+            transitions.pinLocal(container, List.of(candidate.generation()), stays);
         }
         Answer answer = engine.recall(container, key, requestId, speed);
         if (answer == Answer.ABSENT) {
@@ -108,12 +108,12 @@ public final class Recalls {
      *
      * @param failure why the last recall of one of them was given up
      */
-    public record Whole(Answer answer, Optional<String> failure) {}
+    public record RecallOutcome(Answer answer, Optional<String> failure) {}
 
     /** Asks for an object and, if it is a Swift large object, for its segments. The least advanced of them decides. */
-    public Whole recallWhole(ContainerName bucket, ObjectKey key, Optional<Instant> wanted, String requestId,
+    public RecallOutcome recallWithSegments(ContainerName bucket, ObjectKey key, Optional<Instant> wanted, String requestId,
             Speed speed) throws ObjectStoreException {
-        Optional<String> failure = failure(bucket, key);
+        Optional<String> failure = lastFailure(bucket, key);
         Set<Answer> answers = EnumSet.of(recall(bucket, key, wanted, requestId, speed));
         ContainerEntry entry = bucket(bucket);
         Candidate manifest = candidates.current(entry.ref(), key)
@@ -126,7 +126,7 @@ public final class Recalls {
                 throw e;
             }
             // The manifest has to arrive first, so the caller must ask again.
-            return new Whole(answers.contains(Answer.LOST) ? Answer.LOST : Answer.BUSY, failure);
+            return new RecallOutcome(answers.contains(Answer.LOST) ? Answer.LOST : Answer.BUSY, failure);
         }
         if (!content.missing().isEmpty()) {
             throw new ObjectStoreException.Damaged("the segment " + content.missing().getFirst() + " of " + key
@@ -135,16 +135,16 @@ public final class Recalls {
         for (Map.Entry<ContainerEntry, Set<Candidate>> home : content.objects().entrySet()) {
             for (Candidate segment : home.getValue()) {
                 ObjectKey its = segment.generation().key();
-                failure = failure.isPresent() ? failure : failure(home.getKey().name(), its);
+                failure = failure.isPresent() ? failure : lastFailure(home.getKey().name(), its);
                 answers.add(recall(home.getKey().name(), its, wanted, requestId, speed));
             }
         }
-        return new Whole(Stream.of(Answer.LOST, Answer.BUSY, Answer.PLANNED).filter(answers::contains).findFirst()
+        return new RecallOutcome(Stream.of(Answer.LOST, Answer.BUSY, Answer.PLANNED).filter(answers::contains).findFirst()
                 .orElse(Answer.LOCAL), failure);
     }
 
     /** Why the object's last move was given up, if that was a recall. */
-    public Optional<String> failure(ContainerName bucket, ObjectKey key) throws ObjectStoreException {
+    public Optional<String> lastFailure(ContainerName bucket, ObjectKey key) throws ObjectStoreException {
         ContainerRef container = bucket(bucket).ref();
         Optional<Candidate> candidate = candidates.current(container, key);
         if (candidate.isEmpty()) {
@@ -154,12 +154,12 @@ public final class Recalls {
                 .flatMap(RecallWriter::failure);
     }
 
-    /** The next keys that begin with the prefix; fewer than {@link #PAGE} are the last. */
-    public List<ObjectKey> page(ContainerName bucket, String prefix, Optional<ObjectKey> after)
+    /** The next keys that begin with the prefix; fewer than {@link #PAGE_SIZE} are the last. */
+    public List<ObjectKey> listKeys(ContainerName bucket, String prefix, Optional<ObjectKey> after)
             throws ObjectStoreException {
         return candidates.page(bucket(bucket).ref(),
                 new Candidates.CandidateFilter.Matching(new Predicate.KeyStartsWith(prefix), clock.instant()), after,
-                PAGE)
+                PAGE_SIZE)
                 .stream().map(candidate -> candidate.generation().key()).toList();
     }
 
@@ -195,12 +195,12 @@ public final class Recalls {
     }
 
     /** Estimates one GET of each object. In an archive class, each counts as one restore. */
-    public Estimate reading(String target, long objects, long bytes) {
+    public Estimate estimateReads(String target, long objects, long bytes) {
         return estimate(target, new Amount(objects, bytes, objects), Speed.BULK);
     }
 
     private Estimate estimate(String target, Amount amount, Speed speed) {
-        Optional<Tariff> tariff = prices.of(target);
+        Optional<Tariff> tariff = prices.tariffOf(target);
         long restores = prices.isArchive(target) ? Math.round(Math.ceil(amount.remoteObjects())) : 0;
         if (tariff.isEmpty()) {
             return new Estimate(target, amount.objects(), amount.bytes(), restores, restores == 0 ? 0 : null, null,
@@ -208,24 +208,24 @@ public final class Recalls {
                     null, 0, null, download(target, amount));
         }
         Amount read = amount.released();
-        Recall recall = tariff.get().recalling(read.objects(), read.remoteObjects(), read.bytes(),
+        RecallEstimate recall = tariff.get().estimateRecall(read.objects(), read.remoteObjects(), read.bytes(),
                 speed.name().toLowerCase(Locale.ROOT));
         return new Estimate(target, amount.objects(), amount.bytes(), restores,
                 read.objects() == 0 ? 0 : recall.hours(),
                 recall.cost().amount(),
-                recall.cost().complete(), tariff.get().book().currency(), tariff.get().least().days(),
-                tariff.get().early((double) amount.bytes()).amount(), download(target, amount));
+                recall.cost().complete(), tariff.get().book().currency(), tariff.get().minimums().days(),
+                tariff.get().earlyDeletionFee((double) amount.bytes()).amount(), download(target, amount));
     }
 
     private Download download(String target, Amount all) {
         Amount amount = all.released();
         if (amount.objects() == 0) {
-            return new Download(0, 0, Math.ceilDiv(all.objects(), ASSUMED_OBJECTS), "using their local copies");
+            return new Download(0, 0, Math.ceilDiv(all.objects(), ASSUMED_OBJECTS_PER_SECOND), "using their local copies");
         }
         // A large object comes in ranges, and a pack whole.
         long slices = amount.bytes() / Storage.DEFAULT.metachunkBytes();
         long least = Math.clamp(Math.round(Math.ceil(amount.remoteObjects())), 1, amount.objects());
-        long most = amount.objects() + amount.bytes() / Window.range(0);
+        long most = amount.objects() + amount.bytes() / ReadAheadWindow.range(0);
         // Either target of a pair may be the one that is read.
         return TargetRecords.members(target).stream()
                 .map(name -> download(name, all, Math.max(least, slices), most))
@@ -233,17 +233,17 @@ public final class Recalls {
     }
 
     private Download download(String target, Amount amount, long least, long most) {
-        TargetRateLimit pace = TargetRateLimit.of(targets.find(target).map(TargetRecord::settings).orElse(Map.of()));
+        TargetRateLimit rateLimit = TargetRateLimit.of(targets.find(target).map(TargetRecord::settings).orElse(Map.of()));
         LineSpeeds.Estimate line = lines.download(target, amount.released().bytes());
-        String rate = lines.find(target).isPresent() || pace.limitsBytesAlways()
+        String rate = lines.find(target).isPresent() || rateLimit.limitsBytesAlways()
                 ? line.basis() + ", and an assumed "
-                : pace.limits().map(limits -> "the target's limit of " + limits + ", and ").orElse("") + "an assumed "
-                        + LineSpeeds.ASSUMED + " and ";
+                : rateLimit.describeLimits().map(limits -> "the target's limit of " + limits + ", and ").orElse("") + "an assumed "
+                        + LineSpeeds.ASSUMED_RATE + " and ";
         Instant now = clock.instant();
         double seconds = Math.max((double) line.seconds(),
-                Math.max(least / pace.at(now).calls(), (double) amount.objects() / ASSUMED_OBJECTS));
+                Math.max(least / rateLimit.at(now).calls(), (double) amount.objects() / ASSUMED_OBJECTS_PER_SECOND));
         return new Download(least, most, Math.round(Math.ceil(seconds)),
-                rate + ASSUMED_OBJECTS
+                rate + ASSUMED_OBJECTS_PER_SECOND
                         + " objects a second");
     }
 }

@@ -17,14 +17,14 @@ import com.fasterxml.jackson.core.JsonToken;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
-import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener.LostObject;
 import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the objects that a restore could not recover, as JSON lines. The file exists only if any were lost. */
-public final class LostObjectList implements LostObjects, AutoCloseable {
-    public static final String NAME = RestoreLosses.LIST;
+public final class LostObjectList implements LostObjectListener, AutoCloseable {
+    public static final String NAME = RestoreLosses.LOST_OBJECTS_FILE;
     private static final JsonFactory JSON = new JsonFactory();
 
     private final Path file;
@@ -35,7 +35,7 @@ public final class LostObjectList implements LostObjects, AutoCloseable {
     }
 
     @Override
-    public void lost(LostObject object) throws IOException {
+    public void onLost(LostObject object) throws IOException {
         BufferedWriter open = writer;
         if (open == null) {
             open = Files.newBufferedWriter(file);
@@ -65,10 +65,10 @@ public final class LostObjectList implements LostObjects, AutoCloseable {
     }
 
     /** Reports each object that the last restore lost. */
-    static void read(RestoreLosses losses, LostObjects told) throws IOException {
+    static void read(RestoreLosses losses, LostObjectListener listener) throws IOException {
         try (BufferedReader lines = losses.readList()) {
             for (String text = lines.readLine(); text != null; text = lines.readLine()) {
-                told.lost(parse(text));
+                listener.onLost(parse(text));
             }
         }
     }

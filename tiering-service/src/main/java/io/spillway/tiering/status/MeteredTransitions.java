@@ -47,9 +47,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class MeteredTransitions implements Transitions, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MeteredTransitions.class);
-    private static final Duration KEPT_EVERY = Duration.ofSeconds(10);
+    private static final Duration SAVE_DELAY = Duration.ofSeconds(10);
     /** The key under which recalls are counted, because the journal gives them no target. */
-    public static final String HERE = "";
+    public static final String RECALLS_KEY = "";
 
     private final Transitions transitions;
     private final Path file;
@@ -58,12 +58,12 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     /** The counts since startup, with one entry per target. */
     private final Map<String, Moves> sinceStart = new TreeMap<>();
     /** Subtracting this baseline from the counts since startup gives today's. */
-    private final Map<String, Moves> before = new TreeMap<>();
+    private final Map<String, Moves> dayBaseline = new TreeMap<>();
     /** Bytes moved, with one entry per policy seen since startup. */
     private final Map<String, Long> byPolicy = new ConcurrentHashMap<>();
     private LocalDate day;
     /** Whether there are counts that the file lacks; then it is written soon. */
-    private boolean unkept;
+    private boolean dirty;
 
     interface MoveCounts {
         Map<String, Moves> today();
@@ -75,18 +75,18 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
         this.file = file;
         this.clock = clock;
         this.day = LocalDate.now(clock);
-        read();
+        load();
         this.others = peers.register(MoveCounts.class, this::today);
     }
 
-    private void read() {
+    private void load() {
         try {
             List<String> lines = Files.readAllLines(file);
             if (LocalDate.parse(lines.getFirst()).equals(day)) {
                 for (String line : lines.subList(1, lines.size())) {
                     String[] words = line.split(" ", -1);
                     sinceStart.put(words[5], Moves.NONE);
-                    before.put(words[5], Moves.NONE.minus(new Moves(Long.parseLong(words[0]),
+                    dayBaseline.put(words[5], Moves.NONE.minus(new Moves(Long.parseLong(words[0]),
                             Long.parseLong(words[1]), Long.parseLong(words[2]), Long.parseLong(words[3]),
                             Long.parseLong(words[4]))));
                 }
@@ -98,8 +98,8 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
         }
     }
 
-    private void keep() {
-        unkept = false;
+    private void save() {
+        dirty = false;
         StringBuilder text = new StringBuilder(day + "\n");
         today().forEach((target, moves) -> text.append("%d %d %d %d %d %s%n".formatted(moves.moved, moves.bytes,
                 moves.released, moves.recalled, moves.givenUp, target)));
@@ -112,7 +112,7 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
 
     @Override
     public synchronized void close() {
-        keep();
+        save();
     }
 
     /**
@@ -137,22 +137,22 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     }
 
     /** Sums the moves to a target, alone or as a member of a pair. */
-    public static Moves in(Map<String, Moves> counts, String target) {
+    public static Moves totalFor(Map<String, Moves> counts, String target) {
         return counts.entrySet().stream().filter(count -> TargetRecords.members(count.getKey()).contains(target))
                 .map(Map.Entry::getValue).reduce(Moves.NONE, Moves::plus);
     }
 
-    /** Returns the counts since startup by target or pair, with recalls under {@link #HERE}. */
+    /** Returns the counts since startup by target or pair, with recalls under {@link #RECALLS_KEY}. */
     public synchronized Map<String, Moves> sinceStart() {
         return new TreeMap<>(sinceStart);
     }
 
     /** Returns this node's counts since midnight, by target or pair. */
     public synchronized Map<String, Moves> today() {
-        turnDay();
+        rollOverDay();
         Map<String, Moves> today = new TreeMap<>();
         sinceStart.forEach((target, moves) -> today.put(target,
-                moves.minus(before.getOrDefault(target, Moves.NONE))));
+                moves.minus(dayBaseline.getOrDefault(target, Moves.NONE))));
         return today;
     }
 
@@ -175,20 +175,20 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
 
     private void count(Intent intent, TransitionState next) {
         if (next instanceof TransitionState.Committed || next instanceof TransitionState.Recalled) {
-            Work.arrived(1, intent.generation().length());
+            Work.recordCompleted(1, intent.generation().length());
             attribute(intent, intent.generation().length());
         }
         switch (next) {
             case TransitionState.Committed committed ->
                 add(committed.remote().target(), new Moves(1, intent.generation().length(), 0, 0, 0));
             case TransitionState.Released released -> add(released.remote().target(), new Moves(0, 0, 1, 0, 0));
-            case TransitionState.Recalled _ -> add(HERE, new Moves(0, 0, 0, 1, 0));
+            case TransitionState.Recalled _ -> add(RECALLS_KEY, new Moves(0, 0, 0, 1, 0));
             case TransitionState.Abandoned(String reason) when reason.equals(TransitionState.Abandoned.MOVED_INSTEAD) ->
                 {
                 }
             case TransitionState.Abandoned _ -> add(switch (intent.movement()) {
                 case Movement.Tier tier -> tier.target();
-                case Movement.Recall _ -> HERE;
+                case Movement.Recall _ -> RECALLS_KEY;
             }, new Moves(0, 0, 0, 0, 1));
             case TransitionState.Planned _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _ ->
                 {
@@ -208,27 +208,27 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     }
 
     private synchronized void add(String target, Moves moves) {
-        turnDay();
+        rollOverDay();
         sinceStart.merge(target, moves, Moves::plus);
-        if (!unkept) {
-            unkept = true;
-            CompletableFuture.delayedExecutor(KEPT_EVERY.toMillis(), TimeUnit.MILLISECONDS)
-                    .execute(this::keepWhatIsNew);
+        if (!dirty) {
+            dirty = true;
+            CompletableFuture.delayedExecutor(SAVE_DELAY.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(this::saveIfDirty);
         }
     }
 
-    private synchronized void keepWhatIsNew() {
-        if (unkept) {
-            keep();
+    private synchronized void saveIfDirty() {
+        if (dirty) {
+            save();
         }
     }
 
-    private void turnDay() {
+    private void rollOverDay() {
         LocalDate now = LocalDate.now(clock);
         if (!now.equals(day)) {
             day = now;
-            before.clear();
-            before.putAll(sinceStart);
+            dayBaseline.clear();
+            dayBaseline.putAll(sinceStart);
         }
     }
 
@@ -239,9 +239,9 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     }
 
     @Override
-    public long expect(ContainerRef container, String target, String fingerprint, Attempt attempt, Instant due)
+    public long reservePackKey(ContainerRef container, String target, String fingerprint, Attempt attempt, Instant due)
             throws ObjectStoreException {
-        return transitions.expect(container, target, fingerprint, attempt, due);
+        return transitions.reservePackKey(container, target, fingerprint, attempt, due);
     }
 
     @Override
@@ -250,7 +250,7 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
         long bytes = pack.intents().stream().filter(intent -> committed.contains(intent.id()))
                 .mapToLong(intent -> intent.generation().length()).sum();
         add(pack.remote().target(), new Moves(committed.size(), bytes, 0, 0, 0));
-        Work.arrived(committed.size(), bytes);
+        Work.recordCompleted(committed.size(), bytes);
         attribute(pack.intents().getFirst(), bytes);
         return committed;
     }
@@ -267,19 +267,19 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
         List<Intent> intents = copies.stream().map(LocalCopy::intent).filter(intent -> recalled.contains(intent.id()))
                 .toList();
         intents.forEach(intent -> attribute(intent, intent.generation().length()));
-        Work.arrived(intents.size(), intents.stream().mapToLong(intent -> intent.generation().length()).sum());
-        add(HERE, new Moves(0, 0, 0, intents.size(), 0));
+        Work.recordCompleted(intents.size(), intents.stream().mapToLong(intent -> intent.generation().length()).sum());
+        add(RECALLS_KEY, new Moves(0, 0, 0, intents.size(), 0));
         return recalled;
     }
 
     @Override
-    public long repack(Rewritten pack) throws ObjectStoreException {
+    public long repack(CompactedPack pack) throws ObjectStoreException {
         return transitions.repack(pack);
     }
 
     @Override
-    public boolean moveCopy(MovedCopy copy) throws ObjectStoreException {
-        return transitions.moveCopy(copy);
+    public boolean moveMirror(MovedMirror copy) throws ObjectStoreException {
+        return transitions.moveMirror(copy);
     }
 
     @Override
@@ -292,14 +292,14 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     }
 
     @Override
-    public void stay(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException {
-        transitions.stay(container, versions, until);
+    public void pinLocal(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException {
+        transitions.pinLocal(container, versions, until);
     }
 
     @Override
-    public long store(ContainerRef container, StoragePolicyName storagePolicy, List<Candidate> judged)
+    public long setStoragePolicy(ContainerRef container, StoragePolicyName storagePolicy, List<Candidate> judged)
             throws ObjectStoreException {
-        return transitions.store(container, storagePolicy, judged);
+        return transitions.setStoragePolicy(container, storagePolicy, judged);
     }
 
     @Override
@@ -334,18 +334,18 @@ public final class MeteredTransitions implements Transitions, AutoCloseable {
     }
 
     @Override
-    public List<Intent> all(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
-        return transitions.all(container, after, limit);
+    public List<Intent> listIntents(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
+        return transitions.listIntents(container, after, limit);
     }
 
     @Override
-    public List<Intent> open(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
-        return transitions.open(container, after, limit);
+    public List<Intent> openIntents(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
+        return transitions.openIntents(container, after, limit);
     }
 
     @Override
-    public DueIntents due(ContainerRef container, Optional<IntentId> after, int limit, Instant releasedBy)
+    public DueIntents dueIntents(ContainerRef container, Optional<IntentId> after, int limit, Instant releasedBy)
             throws ObjectStoreException {
-        return transitions.due(container, after, limit, releasedBy);
+        return transitions.dueIntents(container, after, limit, releasedBy);
     }
 }

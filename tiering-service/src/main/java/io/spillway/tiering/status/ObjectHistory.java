@@ -29,8 +29,8 @@ import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Grade;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.RemoteObjects.Proof;
-import io.spillway.cluster.api.transition.SiteCopies.Answer;
-import io.spillway.cluster.api.transition.SiteCopies.Copy;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier.Answer;
+import io.spillway.cluster.api.transition.SiteReplicaVerifier.Copy;
 import io.spillway.cluster.api.transition.TransitionState.Released;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.directory.Directory;
@@ -54,15 +54,15 @@ import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.plan.PolicyPlan;
 import io.spillway.tier.run.FolderFacts;
 import io.spillway.tier.run.GovernedContainers;
-import io.spillway.tier.run.Spending.Waits;
+import io.spillway.tier.run.Spending.WaitReason;
 import io.spillway.tiering.policy.BucketLifecycles;
 import io.spillway.tiering.policy.PolicyRegistry;
 
 /** Explains an object's current location, and what its policies will do next. */
 public final class ObjectHistory {
-    private static final int EXPIRED = 20;
+    private static final int MAX_EXPIRED_SHOWN = 20;
     /** Several delete markers may precede the newest real version. */
-    private static final int BEHIND = 100;
+    private static final int MAX_VERSIONS_SCANNED = 100;
 
     private final Directory directory;
     private final Candidates candidates;
@@ -87,26 +87,26 @@ public final class ObjectHistory {
      * The tiering status of one object version.
      *
      * @param latest its most recent intent
-     * @param proven its last verification; empty if it is in no target
+     * @param verification its last verification; empty if it is in no target
      * @param stays until when it is pinned after a recall or an undelete
      * @param outlook the evaluation of the bucket's policy, if any
      * @param lifecycle the evaluation of the bucket's S3 lifecycle, if any
-     * @param reading the maximum cost of a read; empty if it is local or unpriced
+     * @param readCost the maximum cost of a read; empty if it is local or unpriced
      * @param deleted the delete marker that hides it, if any
      * @param expired the key's expired versions that can be recovered
-     * @param keeper the other site, if it still has the last expired version
+     * @param holdingSite the other site, if it still has the last expired version
      */
-    public record Story(Optional<Intent> latest, Optional<Proven> proven, Optional<Instant> stays,
-            Optional<Prospect> outlook,
-            Optional<Prospect> lifecycle, Optional<Cost> reading, Optional<Deletion> deleted,
-            List<Expired> expired, Optional<String> keeper, Optional<Prospect> capacity) {}
+    public record ObjectStatus(Optional<Intent> latest, Optional<LastVerification> verification, Optional<Instant> stays,
+            Optional<PolicyEvaluation> outlook,
+            Optional<PolicyEvaluation> lifecycle, Optional<Cost> readCost, Optional<Deletion> deleted,
+            List<Expired> expired, Optional<String> holdingSite, Optional<PolicyEvaluation> capacity) {}
 
     /**
      * The last verification of a remote object.
      *
      * @param listed when a listing last found it with the right length
      */
-    public record Proven(Proof proof, Optional<Instant> listed) {}
+    public record LastVerification(Proof proof, Optional<Instant> listed) {}
 
     /**
      * A delete marker.
@@ -122,26 +122,26 @@ public final class ObjectHistory {
      *
      * @param ruleNow the rule that applies now, if any
      * @param next the next rule to apply, and when; empty if none will
-     * @param there whether the object is already where that rule puts it
+     * @param alreadyApplied whether the object is already where that rule puts it
      * @param waits why and until when the move is delayed; empty if it can start
      */
-    public record Prospect(PolicyVersion policy, Instant now, Optional<String> ruleNow, Optional<Due> next,
-            boolean there, Optional<Waits> waits, List<Reason> reasons) {}
+    public record PolicyEvaluation(PolicyVersion policy, Instant now, Optional<String> ruleNow, Optional<Due> next,
+            boolean alreadyApplied, Optional<WaitReason> waits, List<Reason> reasons) {}
 
     /** A rule and each part of its condition with its value. */
     public record Reason(Rule rule, Explained condition) {}
 
     /** An object, and the next thing that its policy does to it; empty if that is nothing. */
-    public record Listed(Candidate object, Optional<Due> next) {}
+    public record ListedObject(Candidate object, Optional<Due> next) {}
 
     /** A page of objects in key order, with the cursor of the next page, if any. */
-    public record Listing(List<Listed> objects, Optional<ObjectKey> next) {}
+    public record Listing(List<ListedObject> objects, Optional<ObjectKey> next) {}
 
     /** Lists a namespace's buckets in name order, starting after {@code after}. */
     public List<ContainerEntry> buckets(NamespaceName namespace, Optional<ContainerName> after, int limit)
             throws ObjectStoreException {
         List<ContainerEntry> page = new ArrayList<>();
-        GovernedContainers.each(candidates, bucket -> namespace.contains(bucket.account()), after,
+        GovernedContainers.forEach(candidates, bucket -> namespace.contains(bucket.account()), after,
                 bucket -> page.add(bucket) && page.size() < limit);
         return page;
     }
@@ -172,15 +172,15 @@ public final class ObjectHistory {
                 found.size() > limit ? Optional.of(shown.getLast().generation().key()) : Optional.empty());
     }
 
-    private List<Listed> listed(ContainerEntry container, Optional<PolicyVersion> policy, List<Candidate> page,
+    private List<ListedObject> listed(ContainerEntry container, Optional<PolicyVersion> policy, List<Candidate> page,
             Instant now) throws ObjectStoreException {
         FolderFacts folders = folders(container, policy);
-        List<Listed> listed = new ArrayList<>();
+        List<ListedObject> listed = new ArrayList<>();
         for (Candidate object : page) {
             Facts facts = folders.of(object);
             listed.add(
-                    new Listed(object, policy.flatMap(version -> PolicyPlan.next(version.policy(), facts, object, now))
-                            .filter(due -> !isThere(object, due.then()))));
+                    new ListedObject(object, policy.flatMap(version -> PolicyPlan.nextAction(version.policy(), facts, object, now))
+                            .filter(due -> !isAlreadyApplied(object, due.then()))));
         }
         return listed;
     }
@@ -222,7 +222,7 @@ public final class ObjectHistory {
     }
 
     /** The location and next step of a current object; empty if it has been deleted. */
-    public Optional<Listed> locate(BucketIndex index, ObjectKey key) throws ObjectStoreException {
+    public Optional<ListedObject> locate(BucketIndex index, ObjectKey key) throws ObjectStoreException {
         var container = new ContainerEntry(index.bucket().ref(), index.bucket().account(), index.bucket().name());
         Optional<PolicyVersion> policy = policies.governing(container.account().value(), container.name().value());
         return listed(container, policy, candidates.current(container.ref(), key).stream().toList(), clock.instant())
@@ -230,47 +230,47 @@ public final class ObjectHistory {
     }
 
     /** @param version the current one if it is empty */
-    public Story of(ContainerName bucket, ObjectKey key, Optional<VersionId> version) throws ObjectStoreException {
+    public ObjectStatus of(ContainerName bucket, ObjectKey key, Optional<VersionId> version) throws ObjectStoreException {
         ContainerRef ref = find(bucket);
         Optional<ContainerEntry> container = candidates.container(ref);
         Optional<Candidate> candidate = version.isPresent()
-                ? candidates.exact(ref, key, version.get())
+                ? candidates.findVersion(ref, key, version.get())
                 : candidates.current(ref, key);
         Optional<Place> place = version.isPresent()
-                ? candidates.place(ref, key, version.get())
+                ? candidates.versionPosition(ref, key, version.get())
                 : Optional.of(Place.CURRENT);
         List<Expired> expired = expired(ref, key);
         if (container.isEmpty() || candidate.isEmpty() || place.isEmpty()) {
             Optional<Deletion> deletion = deletion(ref, key, version);
-            return new Story(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(),
+            return new ObjectStatus(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(),
                     Optional.empty(),
-                    deletion, expired, keeper(ref, key, expired, deletion.flatMap(Deletion::behind)), Optional.empty());
+                    deletion, expired, siteHoldingExpired(ref, key, expired, deletion.flatMap(Deletion::behind)), Optional.empty());
         }
         Optional<PolicyVersion> governing = policies.governing(container.get().account().value(), bucket.value());
         Facts facts = folders(container.get(), governing).of(candidate.get()).withPlace(place.get());
         Optional<Intent> latest = transitions.latest(ref, candidate.get().generation());
-        Optional<PolicyVersion> capacity = policies.beside(container.get().account().value(), bucket.value());
-        return new Story(latest,
-                objects.holding(ref, candidate.get().generation().version())
-                        .map(held -> new Proven(lastProof(held, latest), engine.auditor().listed(held))),
+        Optional<PolicyVersion> capacity = policies.capacityPolicyFor(container.get().account().value(), bucket.value());
+        return new ObjectStatus(latest,
+                objects.findByVersion(ref, candidate.get().generation().version())
+                        .map(held -> new LastVerification(lastVerification(held, latest), engine.auditor().lastListedAt(held))),
                 candidate.get().stays().filter(clock.instant()::isBefore),
                 governing.isPresent()
-                        ? Optional.of(prospect(governing.get(), ref, facts, candidate.get(), clock.instant()))
+                        ? Optional.of(evaluate(governing.get(), ref, facts, candidate.get(), clock.instant()))
                         : Optional.empty(),
                 lifecycle(container.get(), facts, candidate.get()),
                 candidate.get().target().filter(_ -> !candidate.get().local()).flatMap(policies::price)
-                        .map(price -> new Cost(price.there().readingOne(candidate.get().generation().length()),
+                        .map(price -> new Cost(price.tariff().singleReadCost(candidate.get().generation().length()),
                                 price.currency())),
-                Optional.empty(), expired, keeper(ref, key, expired, version),
+                Optional.empty(), expired, siteHoldingExpired(ref, key, expired, version),
                 capacity.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(prospect(capacity.get(), ref,
+                        : Optional.of(evaluate(capacity.get(), ref,
                                 folders(container.get(), capacity).of(candidate.get()).withPlace(place.get()),
                                 candidate.get(), clock.instant())));
     }
 
     /** A release verifies the checksum again, but records that only in its intent. */
-    private static Proof lastProof(Held held, Optional<Intent> latest) {
+    private static Proof lastVerification(Held held, Optional<Intent> latest) {
         return latest.isPresent() && latest.get().state() instanceof Released released
                 && released.remote().equals(held.object()) && held.proof().doubt().isEmpty()
                 && released.evidence().at().isAfter(held.proof().at())
@@ -284,19 +284,19 @@ public final class ObjectHistory {
         if (marker.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new Deletion(marker.get(), behind(ref, key)));
+        return Optional.of(new Deletion(marker.get(), newestHiddenVersion(ref, key)));
     }
 
     /** The latest version of a deleted object, if its bucket has one. */
-    public Optional<VersionId> behind(ContainerRef ref, ObjectKey key) throws ObjectStoreException {
+    public Optional<VersionId> newestHiddenVersion(ContainerRef ref, ObjectKey key) throws ObjectStoreException {
         // The key itself is the first of those that begin with it.
-        return directory.versions(ref, new VersionListRequest(key.value(), "", "", Optional.empty(), BEHIND)).entries()
+        return directory.versions(ref, new VersionListRequest(key.value(), "", "", Optional.empty(), MAX_VERSIONS_SCANNED)).entries()
                 .stream().filter(entry -> entry.key().equals(key) && entry instanceof VersionListing.Version)
                 .map(VersionListing.Entry::id).findFirst();
     }
 
     private List<Expired> expired(ContainerRef ref, ObjectKey key) throws ObjectStoreException {
-        return engine.directory().expiry().expired(ref, key.value(), Optional.empty(), EXPIRED).stream()
+        return engine.directory().expiry().listExpired(ref, key.value(), Optional.empty(), MAX_EXPIRED_SHOWN).stream()
                 .filter(gone -> gone.key().equals(key)).toList();
     }
 
@@ -305,7 +305,7 @@ public final class ObjectHistory {
      *
      * @param behind what stands behind a delete marker that the rule has made
      */
-    private Optional<String> keeper(ContainerRef ref, ObjectKey key, List<Expired> expired, Optional<VersionId> behind)
+    private Optional<String> siteHoldingExpired(ContainerRef ref, ObjectKey key, List<Expired> expired, Optional<VersionId> behind)
             throws ObjectStoreException {
         Optional<String> site = expired.isEmpty()
                 ? Optional.empty()
@@ -313,21 +313,21 @@ public final class ObjectHistory {
         Optional<VersionId> last = site.isEmpty()
                 ? Optional.empty()
                 : expired.getLast().marked() ? behind : Optional.of(expired.getLast().version());
-        Optional<ObjectVersion> gone = last.isEmpty() ? Optional.empty() : directory.kept(ref, key, last.get());
-        return site.filter(name -> gone.isPresent() && has(name, ref, new Generation(key, gone.get().version(),
+        Optional<ObjectVersion> gone = last.isEmpty() ? Optional.empty() : directory.findIncludingExpired(ref, key, last.get());
+        return site.filter(name -> gone.isPresent() && siteHasVersion(name, ref, new Generation(key, gone.get().version(),
                 gone.get().head().size(), gone.get().digest())));
     }
 
-    private boolean has(String site, ContainerRef ref, Generation version) {
-        return look(site, ref, version) instanceof Answer.Looked looked && looked.copies().equals(List.of(Copy.WHOLE));
+    private boolean siteHasVersion(String site, ContainerRef ref, Generation version) {
+        return checkSiteReplica(site, ref, version) instanceof Answer.Checked looked && looked.copies().equals(List.of(Copy.WHOLE));
     }
 
     /**
      * Checks for the version's site replica. It returns at once, because only a policy run makes the other site read
      * the replica.
      */
-    private Answer look(String site, ContainerRef ref, Generation version) {
-        return engine.copies().look(site, ref, List.of(version), version.length());
+    private Answer checkSiteReplica(String site, ContainerRef ref, Generation version) {
+        return engine.siteReplicas().verifyReplicas(site, ref, List.of(version), version.length());
     }
 
     private ContainerRef find(ContainerName bucket) throws ObjectStoreException {
@@ -336,34 +336,34 @@ public final class ObjectHistory {
     }
 
     /** Evaluates the lifecycle as of midnight, but explains its conditions with the object's current age. */
-    private Optional<Prospect> lifecycle(ContainerEntry container, Facts facts, Candidate candidate)
+    private Optional<PolicyEvaluation> lifecycle(ContainerEntry container, Facts facts, Candidate candidate)
             throws ObjectStoreException {
         Instant midnight = LifecyclePolicy.midnight(clock.instant());
         Optional<PolicyVersion> version = policies.lifecycles().of(container, midnight);
         if (version.isEmpty()) {
             return Optional.empty();
         }
-        Prospect exact = prospect(version.get(), container.ref(), facts, candidate, midnight);
-        return Optional.of(new Prospect(exact.policy(), exact.now(), exact.ruleNow(),
+        PolicyEvaluation exact = evaluate(version.get(), container.ref(), facts, candidate, midnight);
+        return Optional.of(new PolicyEvaluation(exact.policy(), exact.now(), exact.ruleNow(),
                 exact.next().map(due -> new Due(due.at().isBefore(Instant.EPOCH)
                         ? due.at()
                         : LifecyclePolicy.nextMidnight(due.at()), due.rule(), due.then())),
-                exact.there(), exact.waits(), reasons(version.get(), facts, clock.instant())));
+                exact.alreadyApplied(), exact.waits(), reasons(version.get(), facts, clock.instant())));
     }
 
-    private Prospect prospect(PolicyVersion version, ContainerRef container, Facts facts, Candidate candidate,
+    private PolicyEvaluation evaluate(PolicyVersion version, ContainerRef container, Facts facts, Candidate candidate,
             Instant now) throws ObjectStoreException {
         Verdict verdict = Evaluator.evaluate(version, facts, now);
         Optional<String> rule = switch (verdict) {
             case Verdict.Stay _ -> Optional.empty();
             case Verdict.Apply apply -> Optional.of(apply.rule());
         };
-        Optional<Due> next = PolicyPlan.next(version.policy(), facts, candidate, now);
-        Optional<Waits> spared = next.filter(due -> due.then() instanceof Action.Expire)
-                .flatMap(due -> spared(facts, candidate, now).or(() -> withoutCopy(container, candidate, due, now)));
-        boolean there = next.isPresent() && isThere(candidate, next.get().then());
-        return new Prospect(version, now, rule, next, there,
-                spared.isPresent() || there ? spared : waits(version.policy(), next), reasons(version, facts, now));
+        Optional<Due> next = PolicyPlan.nextAction(version.policy(), facts, candidate, now);
+        Optional<WaitReason> spared = next.filter(due -> due.then() instanceof Action.Expire)
+                .flatMap(due -> lockDelay(facts, candidate, now).or(() -> siteReplicaDelay(container, candidate, due, now)));
+        boolean alreadyApplied = next.isPresent() && isAlreadyApplied(candidate, next.get().then());
+        return new PolicyEvaluation(version, now, rule, next, alreadyApplied,
+                spared.isPresent() || alreadyApplied ? spared : moveDelay(version.policy(), next), reasons(version, facts, now));
     }
 
     private static List<Reason> reasons(PolicyVersion version, Facts facts, Instant now) {
@@ -375,31 +375,31 @@ public final class ObjectHistory {
      * Returns why a lock delays expiry. A locked current version can get a delete marker, but a noncurrent one must
      * stay.
      */
-    private static Optional<Waits> spared(Facts facts, Candidate candidate, Instant now) {
+    private static Optional<WaitReason> lockDelay(Facts facts, Candidate candidate, Instant now) {
         return Optional.of(candidate.lockedUntil()).filter(until -> until.isAfter(now) && !facts.place().isCurrent())
-                .map(until -> new Waits("the version is locked",
+                .map(until -> new WaitReason("the version is locked",
                         Optional.of(until).filter(end -> !end.equals(Instant.MAX))));
     }
 
     /** Returns why expiry is delayed if the rule requires a site replica. */
-    private Optional<Waits> withoutCopy(ContainerRef container, Candidate candidate, Due due, Instant now) {
+    private Optional<WaitReason> siteReplicaDelay(ContainerRef container, Candidate candidate, Due due, Instant now) {
         if (!(due.then() instanceof Action.Expire(Optional<String> site)) || site.isEmpty() || due.at().isAfter(now)) {
             return Optional.empty();
         }
-        return switch (look(site.get(), container, candidate.generation())) {
-            case Answer.Wait(String reason) -> Optional.of(new Waits(reason, Optional.empty()));
-            case Answer.Looked looked -> looked.copies().stream().filter(copy -> copy != Copy.WHOLE)
-                    .map(copy -> new Waits(copy.at(site.get()), Optional.empty())).findFirst();
+        return switch (checkSiteReplica(site.get(), container, candidate.generation())) {
+            case Answer.Wait(String reason) -> Optional.of(new WaitReason(reason, Optional.empty()));
+            case Answer.Checked looked -> looked.copies().stream().filter(copy -> copy != Copy.WHOLE)
+                    .map(copy -> new WaitReason(copy.describeAtSite(site.get()), Optional.empty())).findFirst();
         };
     }
 
     /** Returns why the next move is delayed, starting with causes that an operator controls. */
-    private Optional<Waits> waits(Policy policy, Optional<Due> next) throws ObjectStoreException {
+    private Optional<WaitReason> moveDelay(Policy policy, Optional<Due> next) throws ObjectStoreException {
         if (policies.isPaused(policy.name())) {
-            String commands = BucketLifecycles.isOne(policy.name())
-                    ? String.join(", and ", policies.lifecycles().ending(policy.name()))
+            String commands = BucketLifecycles.isLifecyclePolicy(policy.name())
+                    ? String.join(", and ", policies.lifecycles().resumeCommands(policy.name()))
                     : "spillway policy resume " + policy.name();
-            return Optional.of(new Waits("policy " + policy.name() + " is paused; resume it with: " + commands,
+            return Optional.of(new WaitReason("policy " + policy.name() + " is paused; resume it with: " + commands,
                     Optional.empty()));
         }
         if (next.filter(due -> due.then() instanceof Action.Store).isPresent()) {
@@ -407,28 +407,28 @@ public final class ObjectHistory {
             return Optional.empty();
         }
         Optional<String> emptied = next.map(Due::then).filter(Action.Tier.class::isInstance)
-                .map(action -> ((Action.Tier) action).target()).filter(policies::isEmptied);
+                .map(action -> ((Action.Tier) action).target()).filter(policies::isBeingEvacuated);
         if (emptied.isPresent()) {
-            return Optional.of(new Waits("target " + emptied.get()
+            return Optional.of(new WaitReason("target " + emptied.get()
                     + " is being emptied, and takes nothing new; name another one in the policy", Optional.empty()));
         }
-        Optional<Waits> target = next.map(Due::then).filter(Action.Tier.class::isInstance)
+        Optional<WaitReason> target = next.map(Due::then).filter(Action.Tier.class::isInstance)
                 .flatMap(action -> engine.alarms().stream()
-                        .filter(alarm -> isOf(alarm, (Action.Tier) action))
+                        .filter(alarm -> concernsTarget(alarm, (Action.Tier) action))
                         .findFirst())
-                .map(alarm -> new Waits(alarm.subject() + " is " + alarm.message(), Optional.empty()));
-        Optional<Waits> alarmOrBudget = target.or(() -> next.map(Due::then).filter(Action.Tier.class::isInstance)
-                .flatMap(action -> engine.waits(((Action.Tier) action).target())));
-        return alarmOrBudget.isPresent() ? alarmOrBudget : engine.waits(policy);
+                .map(alarm -> new WaitReason(alarm.subject() + " is " + alarm.message(), Optional.empty()));
+        Optional<WaitReason> alarmOrBudget = target.or(() -> next.map(Due::then).filter(Action.Tier.class::isInstance)
+                .flatMap(action -> engine.waitReason(((Action.Tier) action).target())));
+        return alarmOrBudget.isPresent() ? alarmOrBudget : engine.waitReason(policy);
     }
 
     /** A pair waits for each of its targets. */
-    private static boolean isOf(Alarm alarm, Action.Tier action) {
+    private static boolean concernsTarget(Alarm alarm, Action.Tier action) {
         return alarm.subject().equals("target " + action.target())
                 || action.targets().stream().anyMatch(target -> alarm.subject().equals("target " + target));
     }
 
-    private static boolean isThere(Candidate candidate, Action wanted) {
+    private static boolean isAlreadyApplied(Candidate candidate, Action wanted) {
         return switch (wanted) {
             case Action.Tier tier -> candidate.target().equals(Optional.of(tier.target()));
             case Action.Store(String storagePolicy) -> candidate.storagePolicy()

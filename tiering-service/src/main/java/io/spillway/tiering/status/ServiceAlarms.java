@@ -20,13 +20,13 @@ import io.spillway.tier.alarm.AlarmBook;
 /** Raises alarms for unresponsive nodes, and for volumes that are unwritable or nearly full. */
 public final class ServiceAlarms implements AutoCloseable {
     /** Below this fraction of free space, a volume fills within hours. */
-    private static final double LEAST_FREE = 0.03;
+    private static final double MIN_FREE_FRACTION = 0.03;
 
     private final PeriodicTask check;
 
     /** Starts checking in the background, so that the log has an alarm before anybody asks for the status. */
     public ServiceAlarms(ClusterView cluster, AlarmBook alarms) {
-        check = PeriodicTask.diskBound("service-alarms", Duration.ofSeconds(15), () -> look(cluster.status(), alarms))
+        check = PeriodicTask.diskBound("service-alarms", Duration.ofSeconds(15), () -> updateAlarms(cluster.status(), alarms))
                 .start();
     }
 
@@ -35,8 +35,8 @@ public final class ServiceAlarms implements AutoCloseable {
         check.close();
     }
 
-    public static synchronized void look(ClusterStatus status, AlarmBook alarms) {
-        Map<String, String> standing = alarms.standing().stream()
+    public static synchronized void updateAlarms(ClusterStatus status, AlarmBook alarms) {
+        Map<String, String> standing = alarms.activeAlarms().stream()
                 .collect(Collectors.toMap(Alarm::subject, Alarm::message, (one, _) -> one));
         BiConsumer<String, String> raiseIfChanged = (subject, message) -> {
             if (!message.equals(standing.get(subject))) {
@@ -79,7 +79,7 @@ public final class ServiceAlarms implements AutoCloseable {
         for (VolumeReport volume : status.volumes()) {
             String subject = "volume " + volume.volume();
             boolean full = volume.capacityBytes() > 0
-                    && volume.freeBytes() < LEAST_FREE * volume.capacityBytes();
+                    && volume.freeBytes() < MIN_FREE_FRACTION * volume.capacityBytes();
             boolean bad = (full || volume.score() == 0) && !silent.contains(volume.node())
                     && !volume.isSetAside();
             if (bad) {

@@ -28,7 +28,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
-import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener.LostObject;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
@@ -41,7 +41,7 @@ import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.directory.ContainerEntries;
 import io.spillway.cluster.directory.rebuild.RestoreLosses;
 import io.spillway.keys.AccountKeys;
-import io.spillway.policy.bill.Terms;
+import io.spillway.policy.bill.BillingTerms;
 import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.engine.TieringPorts;
 import org.jspecify.annotations.Nullable;
@@ -55,16 +55,16 @@ import org.slf4j.event.Level;
  */
 public final class TierStatistics {
     private static final Logger LOG = LoggerFactory.getLogger(TierStatistics.class);
-    private static final int CONTAINERS = 100;
-    private static final int COHORTS = 2000;
+    private static final int CONTAINER_PAGE_SIZE = 100;
+    private static final int COHORT_PAGE_SIZE = 2000;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
-    /** A count is cached for this multiple of its duration, and at least for {@link #FRESH}. */
-    private static final int REST = 100;
-    private static final Duration FRESH = Duration.ofSeconds(2);
+    private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(2);
+    /** A count is cached for this multiple of its duration, and at least for {@link #MIN_TTL}. */
+    private static final int TTL_FACTOR = 100;
+    private static final Duration MIN_TTL = Duration.ofSeconds(2);
     /** Sampling runs unasked, so it may take only a thousandth of the time. */
-    private static final int SAMPLING_REST = 1000;
-    private static final Duration UNHURRIED = Duration.ofSeconds(1);
+    private static final int SAMPLING_TTL_FACTOR = 1000;
+    private static final Duration THROTTLE_AFTER = Duration.ofSeconds(1);
 
     private final Candidates candidates;
     private final Transitions transitions;
@@ -72,7 +72,7 @@ public final class TierStatistics {
     private final History history;
     private final ContainerBackups backups;
     private final AccountKeys keys;
-    private final Lost lost;
+    private final LostObjectSources lost;
     private final Clock clock;
     private @Nullable Count latest;
     /** A count made for a plan is not reused for the status, because moves follow the plan. */
@@ -84,10 +84,10 @@ public final class TierStatistics {
      *
      * @param list what a restore wrote of them; there is none on a node that was never restored
      */
-    public record Lost(RestoreLosses list, ContainerEntries containers, LocalChunks chunks) {}
+    public record LostObjectSources(RestoreLosses list, ContainerEntries containers, LocalChunks chunks) {}
 
     public TierStatistics(TieringPorts.Directory directory, AccountKeys keys,
-            Lost lost, Clock clock) {
+            LostObjectSources lost, Clock clock) {
         this.backups = directory.backups();
         this.keys = keys;
         this.lost = lost;
@@ -102,21 +102,21 @@ public final class TierStatistics {
      * A snapshot of the tier's statistics.
      *
      * @param at when counting began
-     * @param targets by target or pair; pending recalls are under {@link MeteredTransitions#HERE}
+     * @param targets by target or pair; pending recalls are under {@link MeteredTransitions#RECALLS_KEY}
      * @param buckets each bucket's bytes that exist only in a target, omitting zeros
      * @param lostObjects objects lost with a former node, and not since rewritten or deleted
      */
-    public record Count(Instant at, Duration took, Map<String, InTarget> targets,
-            Map<ContainerName, Map<String, Long>> buckets, Map<Share, InTarget> shares, long lostObjects,
+    public record Count(Instant at, Duration took, Map<String, TargetTotals> targets,
+            Map<ContainerName, Map<String, Long>> buckets, Map<Share, TargetTotals> shares, long lostObjects,
             Map<NamespaceName, Long> lostBytesByNamespace) {
         public long lostBytes() {
             return lostBytesByNamespace.values().stream().mapToLong(Long::longValue).sum();
         }
 
         /** Sums the data in a target, alone or as a member of a pair. */
-        public InTarget of(String target) {
+        public TargetTotals of(String target) {
             return targets.entrySet().stream().filter(in -> TargetRecords.members(in.getKey()).contains(target))
-                    .map(Map.Entry::getValue).reduce(InTarget.NONE, InTarget::plus);
+                    .map(Map.Entry::getValue).reduce(TargetTotals.NONE, TargetTotals::plus);
         }
     }
 
@@ -134,13 +134,13 @@ public final class TierStatistics {
      * @param deadBytes stored bytes of objects that were deleted, moved or repacked
      * @param backup the time of the newest bucket metadata backup
      */
-    public record InTarget(long objects, long bytes, long bytesOnlyThere, long moving, long releasing, long shredded,
+    public record TargetTotals(long objects, long bytes, long bytesOnlyThere, long moving, long releasing, long shredded,
             long deadBytes,
             Optional<Instant> backup) {
-        public static final InTarget NONE = new InTarget(0, 0, 0, 0, 0, 0, 0, Optional.empty());
+        public static final TargetTotals NONE = new TargetTotals(0, 0, 0, 0, 0, 0, 0, Optional.empty());
 
-        private InTarget plus(InTarget other) {
-            return new InTarget(objects + other.objects, bytes + other.bytes, bytesOnlyThere + other.bytesOnlyThere,
+        private TargetTotals plus(TargetTotals other) {
+            return new TargetTotals(objects + other.objects, bytes + other.bytes, bytesOnlyThere + other.bytesOnlyThere,
                     moving + other.moving,
                     releasing + other.releasing, shredded + other.shredded, deadBytes + other.deadBytes,
                     Stream.concat(backup.stream(), other.backup.stream()).max(Comparator.naturalOrder()));
@@ -148,11 +148,11 @@ public final class TierStatistics {
     }
 
     /** Returns the amount stored in each target and pair, according to the latest count. */
-    public Map<String, Terms.Stored> stored() {
+    public Map<String, BillingTerms.TargetUsage> stored() {
         return forPlans().stream().flatMap(count -> count.targets().entrySet().stream())
-                .filter(in -> !in.getKey().equals(MeteredTransitions.HERE))
+                .filter(in -> !in.getKey().equals(MeteredTransitions.RECALLS_KEY))
                 .collect(Collectors.toMap(Map.Entry::getKey,
-                        in -> new Terms.Stored(in.getValue().objects(), in.getValue().bytes())));
+                        in -> new BillingTerms.TargetUsage(in.getValue().objects(), in.getValue().bytes())));
     }
 
     /** The newest count; empty while the first one takes long. */
@@ -166,9 +166,9 @@ public final class TierStatistics {
     }
 
     private Optional<Count> latest(boolean forPlan) {
-        CompletableFuture<Void> counting = begin(forPlan);
+        CompletableFuture<Void> counting = refreshIfStale(forPlan);
         try {
-            counting.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            counting.get(COUNT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException _) {
             // Fall back to the previous count.
         } catch (InterruptedException _) {
@@ -191,19 +191,19 @@ public final class TierStatistics {
                     .max(Comparator.comparing(Count::at));
         }
         return known.filter(count -> Duration.between(count.at(), clock.instant()).abs()
-                .compareTo(count.took().multipliedBy(SAMPLING_REST).plusMinutes(1)) < 0).isPresent()
+                .compareTo(count.took().multipliedBy(SAMPLING_TTL_FACTOR).plusMinutes(1)) < 0).isPresent()
                         ? known.get()
                         : count();
     }
 
-    private synchronized CompletableFuture<Void> begin(boolean forPlan) {
+    private synchronized CompletableFuture<Void> refreshIfStale(boolean forPlan) {
         if (running != null && !running.isDone()) {
             return running;
         }
         if (latest != null && (forPlan || !countedForPlan)) {
-            Duration rest = latest.took().multipliedBy(REST);
+            Duration rest = latest.took().multipliedBy(TTL_FACTOR);
             Duration age = Duration.between(latest.at(), clock.instant());
-            if (age.compareTo(rest.compareTo(FRESH) > 0 ? rest : FRESH) < 0) {
+            if (age.compareTo(rest.compareTo(MIN_TTL) > 0 ? rest : MIN_TTL) < 0) {
                 return CompletableFuture.completedFuture(null);
             }
         }
@@ -230,15 +230,15 @@ public final class TierStatistics {
     private Count count() throws ObjectStoreException, InterruptedException {
         Instant at = clock.instant();
         long begin = System.nanoTime();
-        Map<String, InTarget> targets = new TreeMap<>();
+        Map<String, TargetTotals> targets = new TreeMap<>();
         Map<ContainerName, Map<String, Long>> buckets = new HashMap<>();
-        Map<Share, InTarget> shares = new HashMap<>();
+        Map<Share, TargetTotals> shares = new HashMap<>();
         int skipped = 0;
-        List<ContainerEntry> page = candidates.containers(Optional.empty(), CONTAINERS);
+        List<ContainerEntry> page = candidates.containers(Optional.empty(), CONTAINER_PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerEntry container : page) {
-                Map<String, InTarget> held = new TreeMap<>();
-                Map<String, Map<String, InTarget>> byPolicy = new HashMap<>();
+                Map<String, TargetTotals> held = new TreeMap<>();
+                Map<String, Map<String, TargetTotals>> byPolicy = new HashMap<>();
                 try {
                     count(container.ref(), held, byPolicy, begin);
                 } catch (ObjectStoreException.Damaged | ObjectStoreException.Unavailable e) {
@@ -248,18 +248,18 @@ public final class TierStatistics {
                                     e.getMessage());
                 }
                 byPolicy.forEach((policy, moved) -> moved.forEach((target, in) -> {
-                    held.merge(target, in, InTarget::plus);
-                    shares.merge(new Share(container.account(), target, policy), in, InTarget::plus);
+                    held.merge(target, in, TargetTotals::plus);
+                    shares.merge(new Share(container.account(), target, policy), in, TargetTotals::plus);
                 }));
                 held.forEach((target, in) -> {
-                    targets.merge(target, in, InTarget::plus);
+                    targets.merge(target, in, TargetTotals::plus);
                     if (in.bytesOnlyThere() > 0) {
                         buckets.computeIfAbsent(container.name(), _ -> new TreeMap<>()).put(target,
                                 in.bytesOnlyThere());
                     }
                 });
             }
-            page = candidates.containers(Optional.of(page.getLast().name()), CONTAINERS);
+            page = candidates.containers(Optional.of(page.getLast().name()), CONTAINER_PAGE_SIZE);
         }
         long[] gone = new long[1];
         Map<NamespaceName, Long> lostBytes = new HashMap<>();
@@ -279,7 +279,7 @@ public final class TierStatistics {
     /** Whether the bytes of a version, which may have expired, went with a former node. */
     public boolean isLost(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException {
         Optional<Candidate> now = lost.list().hasList()
-                ? candidates.exact(container, key, version)
+                ? candidates.findVersion(container, key, version)
                 : Optional.empty();
         return now.isPresent() && lost.chunks().isLost(container, now.get().generation());
     }
@@ -290,34 +290,34 @@ public final class TierStatistics {
                     .map(entry -> entry.ref());
             // An expired version is reported in the list of expired objects instead.
             return container.isPresent()
-                    && candidates.place(container.get(), object.key(), object.version()).isPresent()
+                    && candidates.versionPosition(container.get(), object.key(), object.version()).isPresent()
                     && isLost(container.get(), object.key(), object.version());
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
-    private void count(ContainerRef container, Map<String, InTarget> targets,
-            Map<String, Map<String, InTarget>> byPolicy, long begin)
+    private void count(ContainerRef container, Map<String, TargetTotals> targets,
+            Map<String, Map<String, TargetTotals>> byPolicy, long begin)
             throws ObjectStoreException, InterruptedException {
-        for (ContainerBackups.Recorded backup : backups.recorded(container)) {
-            targets.merge(backup.object().target(), new InTarget(0, 0, 0, 0, 0, 0, 0,
-                    BackupName.of(new CloudKey(backup.object().key())).map(BackupName::made)), InTarget::plus);
+        for (ContainerBackups.Recorded backup : backups.latestBackups(container)) {
+            targets.merge(backup.object().target(), new TargetTotals(0, 0, 0, 0, 0, 0, 0,
+                    BackupName.of(new CloudKey(backup.object().key())).map(BackupName::createdAt)), TargetTotals::plus);
         }
-        Map<String, RemoteObjects.Amount> live = new HashMap<>();
+        Map<String, RemoteObjects.RemoteUsage> live = new HashMap<>();
         readTotals(container, begin,
                 moves -> count(moves, byPolicy.computeIfAbsent(moves.group().policy(), _ -> new HashMap<>())),
                 packs -> {
                     if (packs.versions() > 0) {
-                        live.merge(packs.target(), new RemoteObjects.Amount(packs.versions(), 0, packs.liveBytes()),
-                                RemoteObjects.Amount::plus);
+                        live.merge(packs.target(), new RemoteObjects.RemoteUsage(packs.versions(), 0, packs.liveBytes()),
+                                RemoteObjects.RemoteUsage::plus);
                     }
                     if (packs.deadBytes() > 0) {
                         targets.merge(packs.target(),
-                                new InTarget(0, 0, 0, 0, 0, 0, packs.deadBytes(), Optional.empty()), InTarget::plus);
+                                new TargetTotals(0, 0, 0, 0, 0, 0, packs.deadBytes(), Optional.empty()), TargetTotals::plus);
                     }
                 });
-        countCopies(container, live, byPolicy);
+        countProtectionCopies(container, live, byPolicy);
     }
 
     /** Reads a bucket's stored sums, or each of its cohorts and packs if it has none yet. */
@@ -330,58 +330,58 @@ public final class TierStatistics {
             totals.get().packs().forEach(addPacks);
             return;
         }
-        List<Cohort> cohorts = transitions.cohorts(container, 0, COHORTS);
+        List<Cohort> cohorts = transitions.cohorts(container, 0, COHORT_PAGE_SIZE);
         while (!cohorts.isEmpty()) {
             cohorts.stream().map(TierTotals.Moves::of).forEach(addMoves);
-            pageBegin = rest(begin, pageBegin);
-            cohorts = cohorts.size() < COHORTS
+            pageBegin = throttle(begin, pageBegin);
+            cohorts = cohorts.size() < COHORT_PAGE_SIZE
                     ? List.of()
-                    : transitions.cohorts(container, cohorts.getLast().number(), COHORTS);
+                    : transitions.cohorts(container, cohorts.getLast().number(), COHORT_PAGE_SIZE);
         }
-        List<RemoteObjects.Held> packs = remote.page(container, 0, RemoteObjects.PAGE);
+        List<RemoteObjects.Held> packs = remote.page(container, 0, RemoteObjects.PAGE_SIZE);
         while (!packs.isEmpty()) {
             packs.forEach(pack -> addPacks.accept(TierTotals.Packs.of(pack.object(), pack.versions(), pack.dead())));
-            pageBegin = rest(begin, pageBegin);
-            packs = remote.page(container, packs.getLast().id(), RemoteObjects.PAGE);
+            pageBegin = throttle(begin, pageBegin);
+            packs = remote.page(container, packs.getLast().id(), RemoteObjects.PAGE_SIZE);
         }
     }
 
     /** Protecting copies have no intents. They are the other versions in the packs, and count with their share of the stored bytes. */
-    private void countCopies(ContainerRef container, Map<String, RemoteObjects.Amount> live,
-            Map<String, Map<String, InTarget>> byPolicy) throws ObjectStoreException {
-        for (Map.Entry<String, RemoteObjects.Amount> there : live.entrySet()) {
-            RemoteObjects.Amount all = there.getValue();
+    private void countProtectionCopies(ContainerRef container, Map<String, RemoteObjects.RemoteUsage> live,
+            Map<String, Map<String, TargetTotals>> byPolicy) throws ObjectStoreException {
+        for (Map.Entry<String, RemoteObjects.RemoteUsage> there : live.entrySet()) {
+            RemoteObjects.RemoteUsage all = there.getValue();
             long copies = all.objects() - byPolicy.values().stream()
-                    .mapToLong(moved -> moved.getOrDefault(there.getKey(), InTarget.NONE).objects()).sum();
+                    .mapToLong(moved -> moved.getOrDefault(there.getKey(), TargetTotals.NONE).objects()).sum();
             if (copies > 0 && history.state(container).since().isPresent()) {
                 long bytes = Math.round((double) all.bytes() * copies / all.objects());
                 byPolicy.computeIfAbsent("", _ -> new HashMap<>()).merge(there.getKey(),
-                        new InTarget(copies, bytes, 0, 0, 0, 0, 0, Optional.empty()), InTarget::plus);
+                        new TargetTotals(copies, bytes, 0, 0, 0, 0, 0, Optional.empty()), TargetTotals::plus);
             }
         }
     }
 
     /** Throttles a long count to a quarter of the time, and returns the next page's start time. */
-    private static long rest(long begin, long pageBegin) throws InterruptedException {
+    private static long throttle(long begin, long pageBegin) throws InterruptedException {
         long now = System.nanoTime();
-        if (now - begin > UNHURRIED.toNanos()) {
+        if (now - begin > THROTTLE_AFTER.toNanos()) {
             TimeUnit.NANOSECONDS.sleep(3 * (now - pageBegin));
         }
         return System.nanoTime();
     }
 
-    private void count(TierTotals.Moves moves, Map<String, InTarget> targets) {
+    private void count(TierTotals.Moves moves, Map<String, TargetTotals> targets) {
         long objects = moves.intents();
-        String target = moves.group().target().orElse(MeteredTransitions.HERE);
+        String target = moves.group().target().orElse(MeteredTransitions.RECALLS_KEY);
         long shredded = moves.group().keyId().filter(keys::isShredded).isPresent() ? objects : 0;
         switch (moves.group().stage()) {
             case COMMITTED -> targets.merge(target,
-                    new InTarget(objects, moves.bytes(), 0, 0, objects, 0, 0, Optional.empty()), InTarget::plus);
+                    new TargetTotals(objects, moves.bytes(), 0, 0, objects, 0, 0, Optional.empty()), TargetTotals::plus);
             case RELEASED -> targets.merge(target,
-                    new InTarget(objects, moves.bytes(), moves.bytes(), 0, 0, shredded, 0, Optional.empty()),
-                    InTarget::plus);
+                    new TargetTotals(objects, moves.bytes(), moves.bytes(), 0, 0, shredded, 0, Optional.empty()),
+                    TargetTotals::plus);
             case PLANNED, UPLOADING, UPLOADED, VERIFIED, FETCHING, FETCHED ->
-                targets.merge(target, new InTarget(0, 0, 0, objects, 0, 0, 0, Optional.empty()), InTarget::plus);
+                targets.merge(target, new TargetTotals(0, 0, 0, objects, 0, 0, 0, Optional.empty()), TargetTotals::plus);
             case RECALLED, ABANDONED -> {
             }
         }

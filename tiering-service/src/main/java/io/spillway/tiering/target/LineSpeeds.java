@@ -17,7 +17,7 @@ import io.spillway.cloud.api.provider.TargetOptions;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.state.RowCodec;
@@ -28,18 +28,18 @@ import io.spillway.policy.Budget;
 import io.spillway.policy.forecast.Conditions;
 
 /** The last measurement of each target's line, and the durations that plans derive from it. */
-public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels levels, InstantSource clock) {
+public record LineSpeeds(StateStore stateStore, TargetRecords targets, FormatLevels levels, InstantSource clock) {
     private static final RowCodec<Stored> ROWS = RowLayout.LINE_SPEED.ofFields(
             (_, row) -> new Stored(row.time("at"),
                     new LineSpeed(Duration.parse(row.text("round-trip")), row.number("connection-upload"),
                             row.number("connection-download"), row.number("upload"), row.number("download")),
                     row.text("place")),
             row -> List.of(row.at, row.speed.roundTrip(), row.speed.connectionUpload(), row.speed.connectionDownload(),
-                    row.speed.upload(), row.speed.download(), row.place));
+                    row.speed.upload(), row.speed.download(), row.locationId));
     /** An unmeasured network link is assumed to carry about a gigabit per second. */
-    public static final DataSize ASSUMED = new DataSize(100 << 20);
+    public static final DataSize ASSUMED_RATE = new DataSize(100 << 20);
 
-    private record Stored(Instant at, LineSpeed speed, String place) {}
+    private record Stored(Instant at, LineSpeed speed, String locationId) {}
 
     public record Measured(LineSpeed speed, Instant at) {}
 
@@ -56,8 +56,8 @@ public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels le
 
     public void save(TargetRecord target, LineSpeed speed) throws ObjectStoreException {
         requireStorable();
-        TypedTable<Stored> rows = ROWS.in(texts);
-        rows.put(target.name(), new Stored(clock.instant().truncatedTo(ChronoUnit.SECONDS), speed, place(target)));
+        TypedTable<Stored> rows = ROWS.in(stateStore);
+        rows.put(target.name(), new Stored(clock.instant().truncatedTo(ChronoUnit.SECONDS), speed, locationId(target)));
         for (String row : rows.ids()) {
             if (targets.find(row).isEmpty()) {
                 rows.delete(row);
@@ -67,17 +67,17 @@ public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels le
 
     /** Returns the last measurement, unless the target's location or endpoint has changed since. */
     public Optional<Measured> find(String target) {
-        return ROWS.in(texts).find(target)
-                .filter(row -> targets.find(target).map(LineSpeeds::place).equals(Optional.of(row.place)))
+        return ROWS.in(stateStore).find(target)
+                .filter(row -> targets.find(target).map(LineSpeeds::locationId).equals(Optional.of(row.locationId)))
                 .map(row -> new Measured(row.speed, row.at));
     }
 
-    private static String place(TargetRecord target) {
+    private static String locationId(TargetRecord target) {
         return target.fingerprint() + "@" + target.settings().getOrDefault(TargetOptions.ENDPOINT, "");
     }
 
     public boolean isEmpty() {
-        return ROWS.in(texts).ids().isEmpty();
+        return ROWS.in(stateStore).ids().isEmpty();
     }
 
     /**
@@ -111,7 +111,7 @@ public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels le
         Optional<Double> upload = given.or(() -> find(target).map(measured -> (double) measured.speed().upload()));
         String line = upload.map(
                 rate -> (given.isPresent() ? "the given " : "the measured ") + new DataSize(Math.round(rate)) + "/s")
-                .orElse(limit.limitsBytesAlways() ? "an unmeasured line" : "an assumed " + ASSUMED + "/s");
+                .orElse(limit.limitsBytesAlways() ? "an unmeasured line" : "an assumed " + ASSUMED_RATE + "/s");
         return new Conditions.Link(rate(limit, upload),
                 rate(limit, given.or(() -> downloadRate(target).map(Long::doubleValue))),
                 new Budget(List.copyOf(spent.keySet()), limit.zone()), spent, line + " to target " + target
@@ -124,7 +124,7 @@ public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels le
     private static ToDoubleFunction<Instant> rate(TargetRateLimit limit, Optional<Double> line) {
         return at -> {
             double rate = Math.min(limit.at(at).bytes(), line.orElse(Double.POSITIVE_INFINITY));
-            return Double.isFinite(rate) ? Math.max(1, rate) : (double) ASSUMED.bytes();
+            return Double.isFinite(rate) ? Math.max(1, rate) : (double) ASSUMED_RATE.bytes();
         };
     }
 
@@ -135,12 +135,12 @@ public record LineSpeeds(KeptTexts texts, TargetRecords targets, FormatLevels le
 
     private Estimate estimate(String target, long bytes, Optional<Long> measured) {
         TargetRateLimit limit = TargetRateLimit.of(targets.find(target).map(TargetRecord::settings).orElse(Map.of()));
-        double seconds = limit.seconds(bytes, clock.instant(), measured.orElse(ASSUMED.bytes()).doubleValue(),
+        double seconds = limit.estimateSeconds(bytes, clock.instant(), measured.orElse(ASSUMED_RATE.bytes()).doubleValue(),
                 measured.map(Long::doubleValue).orElse(Double.POSITIVE_INFINITY));
         Optional<String> line = measured.map(rate -> "the measured " + new DataSize(rate) + "/s")
-                .or(() -> Optional.of("an assumed " + ASSUMED + "/s").filter(_ -> !limit.limitsBytesAlways()));
+                .or(() -> Optional.of("an assumed " + ASSUMED_RATE + "/s").filter(_ -> !limit.limitsBytesAlways()));
         return new Estimate((long) Math.ceil(seconds), Stream.concat(line.stream(),
-                limit.limits().map(limits -> "the target's limit of " + limits).stream())
+                limit.describeLimits().map(limits -> "the target's limit of " + limits).stream())
                 .collect(Collectors.joining(" and ")));
     }
 }

@@ -29,14 +29,14 @@ import org.slf4j.LoggerFactory;
 public final class MountMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MountMonitor.class);
     private static final String ALARM = "folder targets";
-    private static final RowCodec<Long> LACKS = RowLayout.MISSING_MOUNTS.ofNumber();
-    private static final RowCodec<Boolean> DENIED = RowLayout.DENIED_MOUNTS.of((_, text) -> Boolean.valueOf(text),
+    private static final RowCodec<Long> MISSING_MOUNTS_PREFIX = RowLayout.MISSING_MOUNTS.ofNumber();
+    private static final RowCodec<Boolean> ACCESS_DENIED_PREFIX = RowLayout.DENIED_MOUNTS.of((_, text) -> Boolean.valueOf(text),
             Object::toString);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
     /** The leader waits this many checks, so that other nodes can report a share that is missing everywhere. */
-    private static final int SURE_AFTER = 3;
+    private static final int CHECKS_BEFORE_HANDOVER = 3;
     /** The checks to skip after a handover, because other nodes may have a reason to hand leadership back. */
-    private static final int REST = 60;
+    private static final int COOLDOWN_CHECKS = 60;
 
     private final TargetRecords records;
     private final TargetProviders providers;
@@ -44,9 +44,9 @@ public final class MountMonitor implements AutoCloseable {
     private final Conscience conscience;
     private final NodeId self;
     private final AlarmBook alarms;
-    private final PeriodicTask monitor = PeriodicTask.of("mount-monitor", LOOK_EVERY, this::check);
-    private int lacking;
-    private int resting;
+    private final PeriodicTask monitor = PeriodicTask.of("mount-monitor", CHECK_INTERVAL, this::check);
+    private int consecutiveFailures;
+    private int cooldown;
 
     public MountMonitor(TargetRecords records, TargetProviders providers, MemberDirectory directory,
             Conscience conscience, NodeId self, AlarmBook alarms) {
@@ -64,8 +64,8 @@ public final class MountMonitor implements AutoCloseable {
 
     private void check() throws InterruptedException {
         try {
-            if (conscience.nodes() > 1) {
-                look();
+            if (conscience.nodeCount() > 1) {
+                checkMounts();
             } else {
                 alarms.clear(ALARM);
             }
@@ -74,7 +74,7 @@ public final class MountMonitor implements AutoCloseable {
         }
     }
 
-    private void look() throws InterruptedException, ObjectStoreException {
+    private void checkMounts() throws InterruptedException, ObjectStoreException {
         List<TargetRecord> folders = records.list().stream().filter(TargetProviders::isFolder)
                 .filter(target -> !TargetRequest.isIdle(target)).toList();
         List<TargetProvider.Mount> mounts = folders.stream()
@@ -83,44 +83,44 @@ public final class MountMonitor implements AutoCloseable {
         if (Thread.interrupted()) {
             throw new InterruptedException("the node is stopping");
         }
-        if (lacks != toldBy(self)) {
-            LACKS.in(directory.texts()).put(self.toString(), lacks);
+        if (lacks != missingMountsOf(self)) {
+            MISSING_MOUNTS_PREFIX.in(directory.stateStore()).put(self.toString(), lacks);
         }
         boolean denied = mounts.contains(TargetProvider.Mount.ACCESS_DENIED);
         if (denied != isDenied(self) && directory.levels().current().isAtLeast(FormatLevel.V25)) {
-            DENIED.in(directory.texts()).put(self.toString(), denied);
+            ACCESS_DENIED_PREFIX.in(directory.stateStore()).put(self.toString(), denied);
         }
         updateAlarm(folders);
-        lacking = lacks > 0 ? lacking + 1 : 0;
-        resting = Math.max(0, resting - 1);
-        List<NodeId> better = lacking < SURE_AFTER
+        consecutiveFailures = lacks > 0 ? consecutiveFailures + 1 : 0;
+        cooldown = Math.max(0, cooldown - 1);
+        List<NodeId> better = consecutiveFailures < CHECKS_BEFORE_HANDOVER
                 ? List.of()
                 : directory.members().stream().map(member -> GroupMember.nodeOf(member.name()))
-                        .filter(node -> conscience.reaches(node) && conscience.mark(node).isEmpty()
-                                && toldBy(node) < lacks)
+                        .filter(node -> conscience.isReachable(node) && conscience.mark(node).isEmpty()
+                                && missingMountsOf(node) < lacks)
                         .toList();
         directory.groups().mayLead(better.isEmpty());
-        if (!better.isEmpty() && resting == 0 && directory.leads()) {
+        if (!better.isEmpty() && cooldown == 0 && directory.isLeader()) {
             LOG.warn(
                     "the folder of a target is not mounted on this node{}, so it gives up leadership. Mount it here too",
                     denied ? " with permission for its user" : "");
-            resting = REST;
+            cooldown = COOLDOWN_CHECKS;
             directory.handOver(better::contains);
         }
     }
 
     private List<String> addresses(Predicate<NodeId> wanted) {
         return directory.members().stream()
-                .filter(member -> wanted.and(conscience::reaches).test(GroupMember.nodeOf(member.name())))
+                .filter(member -> wanted.and(conscience::isReachable).test(GroupMember.nodeOf(member.name())))
                 .map(member -> GroupMember.addressOf(member).toString()).sorted().toList();
     }
 
     private boolean isDenied(NodeId node) {
-        return DENIED.in(directory.texts()).find(node.toString()).orElse(false);
+        return ACCESS_DENIED_PREFIX.in(directory.stateStore()).find(node.toString()).orElse(false);
     }
 
     private void updateAlarm(List<TargetRecord> folders) {
-        List<String> nodes = addresses(node -> toldBy(node) > 0);
+        List<String> nodes = addresses(node -> missingMountsOf(node) > 0);
         List<String> denied = addresses(this::isDenied);
         String names = folders.stream().map(TargetRecord::name).collect(Collectors.joining(" or "));
         if (nodes.isEmpty() || folders.isEmpty()) {
@@ -134,12 +134,12 @@ public final class MountMonitor implements AutoCloseable {
                     "the folder of target %s is not mounted on %d of %d nodes (%s), which cannot read or move its objects. Mount it there"
                             .formatted(
                                     names,
-                                    nodes.size(), conscience.nodes(), String.join(", ", nodes)));
+                                    nodes.size(), conscience.nodeCount(), String.join(", ", nodes)));
         }
     }
 
-    private long toldBy(NodeId node) {
-        return LACKS.in(directory.texts()).find(node.toString()).orElse(0L);
+    private long missingMountsOf(NodeId node) {
+        return MISSING_MOUNTS_PREFIX.in(directory.stateStore()).find(node.toString()).orElse(0L);
     }
 
     @Override

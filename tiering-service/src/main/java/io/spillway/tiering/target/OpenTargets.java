@@ -47,7 +47,7 @@ import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import io.spillway.tier.target.BilledCalls;
 import io.spillway.tier.target.Compression;
-import io.spillway.tier.target.OwnershipProof;
+import io.spillway.tier.target.OwnershipCheck;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Targets;
 import io.spillway.tier.timeline.BackupBranches;
@@ -67,13 +67,13 @@ public final class OpenTargets implements Targets, AutoCloseable {
     private final ClusterId cluster;
     private final AccountKeys keys;
     private final TargetBudget budget;
-    private final ClusterPace clusterPace;
+    private final ClusterRateLimiter clusterLimiter;
     private final Timelines timelines;
     private final Peers.Service<TargetUse> others;
     private final InstantSource clock;
     private final Function<NamespaceName, Optional<UUID>> otherSite;
     /** Holds one entry per target. */
-    private final Map<String, Opened> open = new HashMap<>();
+    private final Map<String, OpenTarget> open = new HashMap<>();
     /** Holds one entry per pair that a rule or pointer names. */
     private final Map<String, Pair> pairs = new HashMap<>();
     /** The last owner seen for each target. */
@@ -87,14 +87,14 @@ public final class OpenTargets implements Targets, AutoCloseable {
      * An open target.
      *
      * @param store the unthrottled store, for clients
-     * @param paced the rate-limited store, for background work
+     * @param throttled the rate-limited store, for background work
      * @param fenced the rate-limited store, writable only by the timeline's holder
      */
-    private record Opened(TargetRecord record, MeteredCloudStore store, PacedCloudStore paced, TargetKeys keys,
-            TargetRateLimit pace, Compression compression, CloudStore fenced, Ownership ownership) {}
+    private record OpenTarget(TargetRecord record, MeteredCloudStore store, PacedCloudStore throttled, TargetKeys keys,
+            TargetRateLimit rateLimit, Compression compression, CloudStore fenced, Ownership ownership) {}
 
     /** The owner marker distinguishes this cluster from others, and the timeline distinguishes it from its clones. */
-    private final class Ownership implements OwnershipProof {
+    private final class Ownership implements OwnershipCheck {
         private final TargetRecord record;
         private final CloudStore store;
         private final Timeline timeline;
@@ -106,7 +106,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
         }
 
         @Override
-        public void prove() throws CloudException {
+        public void verify() throws CloudException {
             confirm(record, store, timeline);
             if (TargetRequest.isReadOnly(record.settings())) {
                 // The marker names a detached copy and a read-only view as much as their original.
@@ -121,8 +121,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
         }
 
         @Override
-        public void watchForRivals(Duration interval) throws CloudException {
-            timeline.watchForRivals(interval);
+        public void checkForSecondWriter(Duration interval) throws CloudException {
+            timeline.checkForSecondWriter(interval);
         }
 
         @Override
@@ -132,8 +132,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
     }
 
     /** An open pair, which tracks its faster member. Each member keeps its own rate limit, budget and counters. */
-    private record Pair(Opened first, Opened second, PairedCloudStore store, PairedCloudStore paced) {
-        Pair(Opened first, Opened second) {
+    private record Pair(OpenTarget first, OpenTarget second, PairedCloudStore store, PairedCloudStore throttled) {
+        Pair(OpenTarget first, OpenTarget second) {
             this(first, second, new PairedCloudStore(first.store(), second.store()),
                     new PairedCloudStore(first.fenced(), second.fenced()));
         }
@@ -149,7 +149,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
         this.cluster = host.cluster();
         this.keys = keys;
         this.clock = host.clock();
-        this.clusterPace = new ClusterPace(host.peers());
+        this.clusterLimiter = new ClusterRateLimiter(host.peers());
         this.others = host.peers().register(TargetUse.class, this::use);
         this.timelines = new Timelines(host,
                 () -> records.list().stream().filter(record -> !TargetRequest.isReadOnly(record.settings())).toList(),
@@ -161,29 +161,29 @@ public final class OpenTargets implements Targets, AutoCloseable {
     public Optional<Target> find(String name) {
         return isPair(name)
                 ? pair(name).filter(both -> !isReadOnly(both.first()) && !isReadOnly(both.second()))
-                        .map(both -> Target.pair(target(both.first()), target(both.second()), both.paced()))
-                : opened(name).filter(target -> !isReadOnly(target)).map(this::target);
+                        .map(both -> Target.pair(target(both.first()), target(both.second()), both.throttled()))
+                : openIfExists(name).filter(target -> !isReadOnly(target)).map(this::target);
     }
 
-    private static boolean isReadOnly(Opened target) {
+    private static boolean isReadOnly(OpenTarget target) {
         return TargetRequest.isReadOnly(target.record().settings());
     }
 
     @Override
     public Optional<Target> findReadOnly(String name) {
-        return isPair(name) ? Optional.empty() : opened(name).filter(OpenTargets::isReadOnly).map(this::target);
+        return isPair(name) ? Optional.empty() : openIfExists(name).filter(OpenTargets::isReadOnly).map(this::target);
     }
 
-    private Target target(Opened target) {
+    private Target target(OpenTarget target) {
         Map<String, String> settings = target.record().settings();
         return new Target(target.record().name(), shownClass(target.record()), target.fenced(),
                 target.ownership(), target.keys(), target.compression())
-                .with(TargetRequest.layout(settings), Optional.of(TargetRequest.packs(settings)));
+                .withLayout(TargetRequest.layout(settings), Optional.of(TargetRequest.packSize(settings)));
     }
 
     /** Returns a single target's store without its rate limit. */
     public Optional<CloudStore> forProbe(String name) {
-        return opened(name).map(target -> target.store().forProbe());
+        return openIfExists(name).map(target -> target.store().forProbe());
     }
 
     public Timelines timelines() {
@@ -191,12 +191,12 @@ public final class OpenTargets implements Targets, AutoCloseable {
     }
 
     public Optional<Timeline> timeline(String name) {
-        return opened(name).map(target -> target.ownership().timeline);
+        return openIfExists(name).map(target -> target.ownership().timeline);
     }
 
     /** Returns the store of a single target without its fence, for an operator who resolves a divergence. */
     public CloudStore unfenced(String name) {
-        return opened(name).orElseThrow().paced();
+        return openIfExists(name).orElseThrow().throttled();
     }
 
     public BackupBranches branches(String name) {
@@ -227,8 +227,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
     /** Returns the pair; empty if either member does not exist. */
     @SuppressWarnings("ReferenceEquality") // identity shows whether a member was reopened
     private Optional<Pair> pair(String name) {
-        Optional<Opened> first = opened(TargetRecords.members(name).getFirst());
-        Optional<Opened> second = opened(TargetRecords.members(name).getLast());
+        Optional<OpenTarget> first = openIfExists(TargetRecords.members(name).getFirst());
+        Optional<OpenTarget> second = openIfExists(TargetRecords.members(name).getLast());
         if (first.isEmpty() || second.isEmpty()) {
             return Optional.empty();
         }
@@ -245,20 +245,20 @@ public final class OpenTargets implements Targets, AutoCloseable {
     }
 
     @Override
-    public Optional<Rest> rest(String name) {
-        return TargetRecords.members(name).stream().flatMap(member -> restOfOne(member).stream())
-                .max(Comparator.comparing(Rest::until));
+    public Optional<MovePause> movePause(String name) {
+        return TargetRecords.members(name).stream().flatMap(member -> budgetPause(member).stream())
+                .max(Comparator.comparing(MovePause::until));
     }
 
     @Override
     public boolean isNearBudget(String name) {
         return TargetRecords.members(name).stream().anyMatch(
-                member -> opened(member).filter(target -> budget.isNearlyUsedUp(member, target.pace())).isPresent());
+                member -> openIfExists(member).filter(target -> budget.isNearlyUsedUp(member, target.rateLimit())).isPresent());
     }
 
-    private Optional<Rest> restOfOne(String name) {
-        return opened(name).flatMap(target -> budget.usedUpUntil(name, target.pace()))
-                .map(until -> new Rest("the budget of target " + name + " is used up", until));
+    private Optional<MovePause> budgetPause(String name) {
+        return openIfExists(name).flatMap(target -> budget.usedUpUntil(name, target.rateLimit()))
+                .map(until -> new MovePause("the budget of target " + name + " is used up", until));
     }
 
     /** A target's budgets of bytes, with their use. */
@@ -268,7 +268,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
     }
 
     /** Returns this node's billable traffic to each target since it started. */
-    public Map<String, Traffic> billed() {
+    public Map<String, Traffic> billedTraffic() {
         synchronized (open) {
             return open.entrySet().stream()
                     .collect(Collectors.toMap(Map.Entry::getKey, target -> BilledCalls.of(target.getValue().store())));
@@ -276,8 +276,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
     }
 
     /** Returns the usage of a target's daily and monthly budgets. */
-    public List<TargetBudget.Standing> budget(TargetRecord target) {
-        return budget.standing(target.name(), TargetRateLimit.of(target.settings()));
+    public List<TargetBudget.BudgetStatus> budget(TargetRecord target) {
+        return budget.status(target.name(), TargetRateLimit.of(target.settings()));
     }
 
     @Override
@@ -340,15 +340,15 @@ public final class OpenTargets implements Targets, AutoCloseable {
 
     /** Returns a target's encryption keys. */
     public Optional<TargetKeys> keys(String name) {
-        return opened(name).map(Opened::keys);
+        return openIfExists(name).map(OpenTarget::keys);
     }
 
-    public void claimed(String name, Owner owner) {
+    public void recordOwner(String name, Owner owner) {
         owners.put(name, owner);
     }
 
     /** Describes the target's last known owner. */
-    public String owner(TargetRecord target) {
+    public String describeOwner(TargetRecord target) {
         Owner seen = owners.get(target.name());
         if (seen == null) {
             return "not asked yet";
@@ -364,59 +364,59 @@ public final class OpenTargets implements Targets, AutoCloseable {
 
     /** Returns a target for client reads. One member of a pair is enough. */
     public Optional<ReadableTarget> readable(String name) {
-        return readable(name, Opened::store, Pair::store);
+        return readable(name, OpenTarget::store, Pair::store);
     }
 
     /** Returns a target for background reads, which obey its rate limit and count against its budget. */
-    public Optional<ReadableTarget> readableAtPace(String name) {
-        return readable(name, Opened::paced, Pair::paced);
+    public Optional<ReadableTarget> readableThrottled(String name) {
+        return readable(name, OpenTarget::throttled, Pair::throttled);
     }
 
-    private Optional<ReadableTarget> readable(String name, Function<Opened, CloudStore> way,
-            Function<Pair, PairedCloudStore> wayToBoth) {
+    private Optional<ReadableTarget> readable(String name, Function<OpenTarget, CloudStore> storeOf,
+            Function<Pair, PairedCloudStore> pairStoreOf) {
         if (!isPair(name)) {
-            return opened(name)
-                    .map(target -> new ReadableTarget(target.store().identity(), way.apply(target), target.keys()));
+            return openIfExists(name)
+                    .map(target -> new ReadableTarget(target.store().identity(), storeOf.apply(target), target.keys()));
         }
         Optional<Pair> both = pair(name);
         if (both.isPresent()) {
-            return Optional.of(new ReadableTarget(both.get().store().identity(), wayToBoth.apply(both.get()).reader(),
+            return Optional.of(new ReadableTarget(both.get().store().identity(), pairStoreOf.apply(both.get()).reader(),
                     both.get().first().keys()));
         }
         String first = TargetRecords.members(name).getFirst();
         String second = TargetRecords.members(name).getLast();
-        return opened(first)
+        return openIfExists(first)
                 .map(target -> new ReadableTarget(TargetIdentity.pair(target.record().fingerprint(), ""),
-                        new PairedReader(way.apply(target), new Missing(second)), target.keys()))
-                .or(() -> opened(second)
+                        new PairedReader(storeOf.apply(target), new MissingMember(second)), target.keys()))
+                .or(() -> openIfExists(second)
                         .map(target -> new ReadableTarget(TargetIdentity.pair("", target.record().fingerprint()),
-                                new PairedReader(new Missing(first), way.apply(target)), target.keys())));
+                                new PairedReader(new MissingMember(first), storeOf.apply(target)), target.keys())));
     }
 
     /** Stands for a target of a pair that this node has no record of, such as after a restore from the other one. */
-    private record Missing(String name) implements CloudReader {
-        private CloudException.Refused away() {
+    private record MissingMember(String name) implements CloudReader {
+        private CloudException.Refused notConfiguredError() {
             return new CloudException.Refused("reading from target " + name, "this node does not have it; add it");
         }
 
         @Override
         public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
-            throw away();
+            throw notConfiguredError();
         }
 
         @Override
         public StoredObject stat(CloudRef ref) throws CloudException {
-            throw away();
+            throw notConfiguredError();
         }
 
         @Override
         public Listing list(String prefix, Listing.ListCursor after, int limit) throws CloudException {
-            throw away();
+            throw notConfiguredError();
         }
 
         @Override
         public UploadListing uploads(String prefix, Listing.ListCursor after, int limit) throws CloudException {
-            throw away();
+            throw notConfiguredError();
         }
     }
 
@@ -442,7 +442,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
     }
 
     /** Sums a target's usage over all reachable nodes. */
-    public Optional<Use> useInCluster(String name) {
+    public Optional<Use> clusterUsage(String name) {
         return Stream.concat(Stream.of(use(name)), others.atOthers(node -> node.use(name)).stream())
                 .flatMap(Optional::stream)
                 .reduce(Use::plus);
@@ -452,8 +452,8 @@ public final class OpenTargets implements Targets, AutoCloseable {
     public Optional<Use> use(String name) {
         synchronized (open) {
             return Optional.ofNullable(open.get(name))
-                    .map(target -> new Use(target.store().usage(), target.paced().held(),
-                            target.compression().sent()));
+                    .map(target -> new Use(target.store().usage(), target.throttled().held(),
+                            target.compression().totals()));
         }
     }
 
@@ -467,13 +467,13 @@ public final class OpenTargets implements Targets, AutoCloseable {
         return shown == null || shown.equals(ObjectStat.STANDARD) ? NamespaceName.local(record.name()) : shown;
     }
 
-    private Optional<Opened> opened(String name) {
+    private Optional<OpenTarget> openIfExists(String name) {
         Optional<TargetRecord> record = records.find(name);
         if (record.isEmpty()) {
             return Optional.empty();
         }
         synchronized (open) {
-            Opened known = open.get(name);
+            OpenTarget known = open.get(name);
             if (known == null || !known.record().equals(record.get())) {
                 if (known != null) {
                     retired.add(known.store());
@@ -486,21 +486,21 @@ public final class OpenTargets implements Targets, AutoCloseable {
                 Compression compression = known != null && known.compression().isOn() == compresses
                         ? known.compression()
                         : compresses ? Compression.on() : Compression.off();
-                TargetRateLimit pace = TargetRateLimit.of(record.get().settings());
-                limits.put(name, pace);
-                Supplier<PacedCloudStore.Pace> now = () -> limits.getOrDefault(name, pace).at(clock.instant());
-                PacedCloudStore paced = new PacedCloudStore(store, now,
+                TargetRateLimit rateLimit = TargetRateLimit.of(record.get().settings());
+                limits.put(name, rateLimit);
+                Supplier<PacedCloudStore.Pace> now = () -> limits.getOrDefault(name, rateLimit).at(clock.instant());
+                PacedCloudStore throttled = new PacedCloudStore(store, now,
                         (bytes, calls) -> {
-                            budget.use(name, pace.zone(), bytes, calls);
-                            clusterPace.await(name, now, bytes, calls);
+                            budget.recordUsage(name, rateLimit.zone(), bytes, calls);
+                            clusterLimiter.await(name, now, bytes, calls);
                         });
                 TargetRecord found = record.get();
-                var ownership = new Ownership(found, paced);
-                var fenced = new FencedCloudStore(paced, cluster, ownership.timeline);
-                known = new Opened(found, store, paced,
+                var ownership = new Ownership(found, throttled);
+                var fenced = new FencedCloudStore(throttled, cluster, ownership.timeline);
+                known = new OpenTarget(found, store, throttled,
                         new TargetKeys(keys, fenced, ownership, cluster, found.name(),
                                 TargetRequest.encryption(found.settings())),
-                        pace, compression, fenced, ownership);
+                        rateLimit, compression, fenced, ownership);
                 open.put(name, known);
             }
             return Optional.of(known);
@@ -519,7 +519,7 @@ public final class OpenTargets implements Targets, AutoCloseable {
 
     /** Raises alarms for key files that are damaged or missing. */
     public void checkKeys(AlarmBook alarms) {
-        keys.damaged().forEach(file -> alarms.raise("encryption key " + file.getFileName(),
+        keys.damagedFiles().forEach(file -> alarms.raise("encryption key " + file.getFileName(),
                 file + " is damaged, and what is encrypted with it cannot be read; put back a good copy and restart"));
         if (keys.recovery().isEmpty() && anyEncrypted()) {
             alarms.raise("recovery key",

@@ -40,16 +40,16 @@ public final class PackCheck {
     }
 
     /** Returns the targets, or pairs, that lack a pack which the bucket needs. */
-    public Set<String> lacking(RemoteObjects objects, ContainerRef bucket) throws ObjectStoreException {
+    public Set<String> targetsMissingPacks(RemoteObjects objects, ContainerRef bucket) throws ObjectStoreException {
         Set<String> lacking = new TreeSet<>();
-        List<RemoteObjects.Held> page = objects.page(bucket, 0, RemoteObjects.PAGE);
+        List<RemoteObjects.Held> page = objects.page(bucket, 0, RemoteObjects.PAGE_SIZE);
         while (!page.isEmpty()) {
             for (RemoteObjects.Held held : page) {
                 RemoteObject pack = held.object();
                 if (held.versions() > 0 && !lacking.contains(pack.target())
                         && (held.proof().doubt().isPresent()
                                 || TargetRecords.members(pack.target()).stream()
-                                        .allMatch(member -> lacks(member, pack)))) {
+                                        .allMatch(member -> isPackMissing(member, pack)))) {
                     lacking.add(pack.target());
                 }
                 if (held.versions() > 0
@@ -57,7 +57,7 @@ public final class PackCheck {
                     unread.put(bucket, pack.target());
                 }
             }
-            page = objects.page(bucket, page.getLast().id(), RemoteObjects.PAGE);
+            page = objects.page(bucket, page.getLast().id(), RemoteObjects.PAGE_SIZE);
         }
         return lacking;
     }
@@ -72,13 +72,13 @@ public final class PackCheck {
         return unchecked;
     }
 
-    private boolean lacks(String name, RemoteObject pack) {
+    private boolean isPackMissing(String name, RemoteObject pack) {
         Target target = targets.get(name);
         if (target == null || unchecked.containsKey(name)) {
             return false;
         }
         // A shredded account's packs are lost on purpose.
-        Optional<ExactRef> ref = target.own(pack).filter(target::canRead).map(target::exact);
+        Optional<ExactRef> ref = target.resolve(pack).filter(target::canDecrypt).map(target::exactRef);
         try {
             return ref.isPresent() && Arrays.binarySearch(listing(target), digest(ref.get(), pack.length())) < 0
                     && !PackEvidence.isStored(target, pack);
@@ -97,7 +97,7 @@ public final class PackCheck {
                 if (pages == MAX_PAGES) {
                     throw new CloudException.Refused("listing it", "it is too large to wait for");
                 }
-                Listing page = target.store().list("", at.get(), RemoteObjects.PAGE);
+                Listing page = target.store().list("", at.get(), RemoteObjects.PAGE_SIZE);
                 for (Listing.Item item : page.items()) {
                     if (item instanceof Listing.Stored stored) {
                         digests.add(digest(stored.ref(), stored.length()));

@@ -28,7 +28,7 @@ import io.spillway.keys.RecoveryKey;
 import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.pack.NativeName;
-import io.spillway.tier.restore.Copies;
+import io.spillway.tier.restore.ClusterBackups;
 import io.spillway.tier.target.Compression;
 import io.spillway.tier.target.Target;
 import io.spillway.tier.target.Target.Layout;
@@ -75,7 +75,7 @@ public final class RestoreSource implements AutoCloseable {
         }
         request.setting(TargetOptions.CLASS).ifPresent(shown -> settings.putIfAbsent(TargetOptions.CLASS, shown));
         settings.put(TargetRequest.COMPRESSION, request.compression());
-        settings.putAll(request.packs());
+        settings.putAll(request.packSettings());
         CloudStore store = TargetProviders.open(provider, settings, request.credentials());
         try {
             return new RestoreSource(providers, request, settings, store, TargetOwnership.of(store));
@@ -134,7 +134,7 @@ public final class RestoreSource implements AutoCloseable {
 
     private List<ClusterId> formerOwners() throws CloudException, TierException {
         List<ClusterId> found = new ArrayList<>();
-        for (ClusterId other : ClusterFolders.besides(cluster(), store)) {
+        for (ClusterId other : ClusterFolders.listOtherClusters(cluster(), store)) {
             if (hasBackups(other)) {
                 found.add(other);
             }
@@ -143,7 +143,7 @@ public final class RestoreSource implements AutoCloseable {
     }
 
     private boolean hasBackups(ClusterId cluster) throws CloudException {
-        return !Copies.in(store, cluster).isEmpty();
+        return !ClusterBackups.list(store, cluster).isEmpty();
     }
 
     public Optional<ClusterId> formerOwner() {
@@ -168,15 +168,15 @@ public final class RestoreSource implements AutoCloseable {
      * @param recovery the operator's recovery key, if given
      * @throws CredentialsException if a recovery key is needed but is missing or wrong
      */
-    public RecoveredKeys unlock(Optional<RecoveryKey> recovery, RecoveredKeys.Missing missing)
+    public RecoveredKeys unlock(Optional<RecoveryKey> recovery, RecoveredKeys.MissingKeyPolicy missing)
             throws CredentialsException, TierException {
         try {
             // A cluster that is lost right after a takeover has written nothing.
             ClusterId writer = hasBackups(cluster())
                     ? cluster()
                     : formerOwners().stream().findFirst().orElse(cluster());
-            RecoveredKeys opened = RecoveredKeys.in(store, request.name(), writer, recovery, missing);
-            Encryption encryption = request.encryption(opened.there());
+            RecoveredKeys opened = RecoveredKeys.unwrapFrom(store, request.name(), writer, recovery, missing);
+            Encryption encryption = request.encryption(opened.targetEncryption());
             settings.put(TargetRequest.ENCRYPTION, encryption.toString());
             settings.put(TargetOptions.LAYOUT, TargetRequest.text(layout(encryption)));
             return opened;
@@ -198,7 +198,7 @@ public final class RestoreSource implements AutoCloseable {
     }
 
     /** Takes the fingerprint that the lost node knew this target by, if only its endpoint differs. */
-    void recognise(List<SealedTarget> known) {
+    void pinKnownFingerprint(List<SealedTarget> known) {
         settings.remove(TargetProviders.FINGERPRINT);
         boolean anothers = known.stream().anyMatch(other -> !other.name().equals(request.name())
                 && TargetProviders.haveSameBucket(other.settings(), settings)
@@ -225,10 +225,10 @@ public final class RestoreSource implements AutoCloseable {
 
     /** Returns the target with all keys that a recovery key opens there, those of former owners too. */
     public Target target(Optional<RecoveryKey> recovery) throws CredentialsException, TierException, CloudException {
-        RecoveredKeys keys = unlock(recovery, RecoveredKeys.Missing.ACCEPTED);
+        RecoveredKeys keys = unlock(recovery, RecoveredKeys.MissingKeyPolicy.ACCEPTED);
         if (recovery.isPresent()) {
-            for (ClusterId other : ClusterFolders.besides(cluster(), store)) {
-                keys = keys.with(store, other, recovery.get());
+            for (ClusterId other : ClusterFolders.listOtherClusters(cluster(), store)) {
+                keys = keys.withKeysFrom(store, other, recovery.get());
             }
         }
         return new Target(request.name(), request.name(), store, () -> ownership.owner(), keys, Compression.off());
@@ -246,10 +246,10 @@ public final class RestoreSource implements AutoCloseable {
      */
     public TargetRecord record(Owner owner, Map<String, String> former, FormatLevel level) {
         return new TargetRecord(request.name(), request.type(), target().fingerprint(), owner.epoch(),
-                restored(request, settings, former, level), request.credentials());
+                mergeSettings(request, settings, former, level), request.credentials());
     }
 
-    static Map<String, String> restored(TargetRequest request, Map<String, String> settings, Map<String, String> former,
+    static Map<String, String> mergeSettings(TargetRequest request, Map<String, String> settings, Map<String, String> former,
             FormatLevel level) {
         Map<String, String> all = new HashMap<>(settings);
         if (request.setting(TargetOptions.PROXY).isEmpty()
@@ -257,7 +257,7 @@ public final class RestoreSource implements AutoCloseable {
             // The default served only to fetch the backups.
             all.remove(TargetOptions.PROXY);
         }
-        all.putAll(TargetRateLimit.among(former));
+        all.putAll(TargetRateLimit.extractSettings(former));
         Stream.of(TargetOptions.CLASS, TargetRequest.COMPRESSION, TargetRequest.PACK_SIZE, TargetRequest.PACK_OBJECTS,
                 TargetRequest.ACCOUNTS, TargetOptions.PROXY, TargetOptions.CA)
                 .filter(key -> former.containsKey(key) && request.setting(key).isEmpty())

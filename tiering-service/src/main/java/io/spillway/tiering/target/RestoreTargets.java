@@ -65,9 +65,9 @@ public final class RestoreTargets implements EncryptionKeys, AutoCloseable {
 
     private void addKeys(CloudStore store) throws CloudException {
         for (RecoveryKey key : recovery) {
-            keys = keys.with(store, cluster, key);
-            for (ClusterId other : ClusterFolders.besides(cluster, store)) {
-                keys = keys.with(store, other, key);
+            keys = keys.withKeysFrom(store, cluster, key);
+            for (ClusterId other : ClusterFolders.listOtherClusters(cluster, store)) {
+                keys = keys.withKeysFrom(store, other, key);
             }
         }
     }
@@ -79,7 +79,7 @@ public final class RestoreTargets implements EncryptionKeys, AutoCloseable {
 
     /** Returns an opener for each known target, as {@link Restore.KnownTargets} requires. */
     public Map<String, Restore.Opener> openers(List<SealedTarget> known) {
-        named.recognise(known);
+        named.pinKnownFingerprint(known);
         Map<String, Restore.Opener> openers = new TreeMap<>();
         known.forEach(target -> openers.put(target.name(), () -> open(target)));
         openers.put(named.target().name(), this::named);
@@ -134,7 +134,7 @@ public final class RestoreTargets implements EncryptionKeys, AutoCloseable {
     }
 
     /** Records the new claims in the restored node. */
-    public void register(TargetRecords records, RestoreReport.Reach reach) {
+    public void register(TargetRecords records, RestoreReport.TargetOutcomes reach) {
         if (named.formerOwner().isPresent()) {
             registerReadOnly(records);
             return;
@@ -157,7 +157,7 @@ public final class RestoreTargets implements EncryptionKeys, AutoCloseable {
     }
 
     /** Returns a pack check over the targets that the restore has read. */
-    public PackCheck packCheck(RestoreReport.Reach reach) {
+    public PackCheck packCheck(RestoreReport.TargetOutcomes reach) {
         Map<String, Target> read = new HashMap<>();
         opened.forEach((record, source) -> read.put(record.name(), source.target()));
         read.put(named.target().name(), named().target());

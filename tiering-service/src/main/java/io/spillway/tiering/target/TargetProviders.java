@@ -50,7 +50,7 @@ public final class TargetProviders {
     public static CloudStore open(TargetProvider provider, Map<String, String> settings, Map<String, Secret> secrets) {
         TargetCredentials credentials = revealed(secrets);
         CloudStore store = new ProgressCloudStore(provider.open(settings, () -> credentials,
-                key -> PackName.of(key).isPresent() || NativeName.is(key) || TargetProbe.isInClassOfPacks(key)));
+                key -> PackName.of(key).isPresent() || NativeName.isNative(key) || TargetProbe.isInClassOfPacks(key)));
         String fingerprint = settings.get(FINGERPRINT);
         return fingerprint == null ? store : pinned(store, fingerprint);
     }

@@ -31,11 +31,11 @@ public final class TargetRateLimit {
     private static final Pattern RATE = Pattern
             .compile("(\\S+?) ?([A-Za-z]*)/s(?: +([a-z]{3}(?:-[a-z]{3})?))?(?: +(\\d\\d:\\d\\d)-(\\d\\d:\\d\\d))?");
     /** Below this rate a request takes minutes, and targets time it out. */
-    private static final DataSize LEAST = new DataSize(512 << 10);
+    private static final DataSize MIN_BANDWIDTH = new DataSize(512 << 10);
     /** Seconds after which the rates repeat. */
-    private static final long WEEK = 7 * 24 * 3600;
+    private static final long WEEK_SECONDS = 7 * 24 * 3600;
     /** An estimate assumes a constant rate within each step. */
-    private static final long STEP = 15 * 60;
+    private static final long STEP_SECONDS = 15 * 60;
     private static final String REMEDY = "write it like 20MiB/s, or with other rates for some hours: \"20MiB/s, 5MiB/s mon-fri 08:00-18:00\"; none lifts it";
 
     private final Map<String, String> settings;
@@ -48,12 +48,12 @@ public final class TargetRateLimit {
         this.settings = Map.copyOf(settings);
         this.rates = List.copyOf(rates(settings));
         this.budget = settings.containsKey(BUDGET)
-                ? TargetBudget.Limit.all(settings.getOrDefault(BUDGET, ""))
+                ? TargetBudget.Limit.parseAll(settings.getOrDefault(BUDGET, ""))
                 : List.of();
     }
 
     /** Extracts the rate limit settings from a target's settings. */
-    public static Map<String, String> among(Map<String, String> all) {
+    public static Map<String, String> extractSettings(Map<String, String> all) {
         Map<String, String> own = new HashMap<>(all);
         own.keySet().retainAll(NAMES);
         return own;
@@ -62,7 +62,7 @@ public final class TargetRateLimit {
     /** Parses the rate limit in a target's settings. */
     public static TargetRateLimit of(Map<String, String> all) {
         try {
-            return new TargetRateLimit(among(all));
+            return new TargetRateLimit(extractSettings(all));
         } catch (TierException e) {
             throw new IllegalStateException("the stored rate limit is invalid: " + e.getMessage(), e);
         }
@@ -73,7 +73,7 @@ public final class TargetRateLimit {
      *
      * @throws TierException if a setting is invalid
      */
-    public TargetRateLimit with(Map<String, String> given) throws TierException {
+    public TargetRateLimit withSettings(Map<String, String> given) throws TierException {
         Map<String, String> own = new HashMap<>(settings);
         given.forEach((name, value) -> {
             if (value.strip().equals(NONE)) {
@@ -120,19 +120,19 @@ public final class TargetRateLimit {
         }
         try {
             DataSize bytes = DataSize.parse(parts.group(1) + parts.group(2));
-            if (bytes.bytes() < LEAST.bytes()) {
+            if (bytes.bytes() < MIN_BANDWIDTH.bytes()) {
                 throw new TierException(
                         "a bandwidth of " + bytes + " a second is too little to move large objects; write "
-                                + LEAST + "/s or more");
+                                + MIN_BANDWIDTH + "/s or more");
             }
-            return new Rate(bytes.bytes(), when(parts, zone));
+            return new Rate(bytes.bytes(), parseWindow(parts, zone));
         } catch (IllegalArgumentException | DateTimeException e) {
             throw new TierException("\"" + written + "\" is not a valid bandwidth: " + e.getMessage() + "; " + REMEDY,
                     e).forOption(BANDWIDTH);
         }
     }
 
-    private static Optional<Window> when(Matcher parts, ZoneId zone) {
+    private static Optional<Window> parseWindow(Matcher parts, ZoneId zone) {
         String days = parts.group(3);
         String from = parts.group(4);
         if (days == null && from == null) {
@@ -175,18 +175,18 @@ public final class TargetRateLimit {
      * @param otherwise bytes per second while no limit applies
      * @param line the network's capacity in bytes per second
      */
-    public double seconds(long bytes, Instant now, double otherwise, double line) {
+    public double estimateSeconds(long bytes, Instant now, double otherwise, double line) {
         double left = bytes;
-        for (long second = 0; second < WEEK; second += STEP) {
+        for (long second = 0; second < WEEK_SECONDS; second += STEP_SECONDS) {
             double limit = at(now.plusSeconds(second)).bytes();
             double rate = Double.isFinite(limit) ? Math.min(limit, line) : otherwise;
-            if (left <= rate * STEP) {
+            if (left <= rate * STEP_SECONDS) {
                 return second + left / rate;
             }
-            left -= rate * STEP;
+            left -= rate * STEP_SECONDS;
         }
         // Each week is like the first.
-        return WEEK * (bytes / (bytes - left));
+        return WEEK_SECONDS * (bytes / (bytes - left));
     }
 
     /** Whether there is a rate for all times. */
@@ -196,12 +196,12 @@ public final class TargetRateLimit {
 
     /** Describes the rate limits and budgets; empty if there are none. */
     public Optional<String> text() {
-        return Stream.concat(limits().stream(), Stream.ofNullable(settings.get(BUDGET)))
+        return Stream.concat(describeLimits().stream(), Stream.ofNullable(settings.get(BUDGET)))
                 .reduce((limits, budgets) -> limits + "; " + budgets);
     }
 
     /** Describes the rate limits without the budgets, which do not delay recalls. */
-    public Optional<String> limits() {
+    public Optional<String> describeLimits() {
         List<String> parts = new ArrayList<>();
         if (settings.containsKey(BANDWIDTH)) {
             parts.add(settings.get(BANDWIDTH) + (rates.stream().anyMatch(rate -> rate.when().isPresent())

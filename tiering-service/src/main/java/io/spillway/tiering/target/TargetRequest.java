@@ -46,16 +46,16 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     public static final String DETACHED = "detached";
     private static final String ALL_ACCOUNTS = "*";
     /** The options that every type of target accepts. */
-    private static final Set<String> COMMON = Set.of(ENCRYPTION, COMPRESSION, TargetOptions.LAYOUT, PACK_SIZE,
+    private static final Set<String> COMMON_OPTIONS = Set.of(ENCRYPTION, COMPRESSION, TargetOptions.LAYOUT, PACK_SIZE,
             PACK_OBJECTS,
             ACCOUNTS, TargetOptions.READ_ONLY);
 
     /** At this size, an S3 request costs less than a month of storage, except in Deep Archive. */
-    public static final PackSize USUAL_PACKS = new PackSize(16 << 20, SharedPack.MOST);
-    public static final PackSize ALONE = new PackSize(0, 1);
-    private static final DataSize LEAST_PACK = new DataSize(1 << 20);
+    public static final PackSize DEFAULT_PACK_SIZE = new PackSize(16 << 20, SharedPack.MAX_INTENTS);
+    public static final PackSize NO_PACKING = new PackSize(0, 1);
+    private static final DataSize MIN_PACK_SIZE = new DataSize(1 << 20);
     /** Packs are put together in memory. */
-    private static final DataSize LARGEST_PACK = new DataSize(64 << 20);
+    private static final DataSize MAX_PACK_SIZE = new DataSize(64 << 20);
 
     public TargetRequest {
         settings = Map.copyOf(settings);
@@ -63,9 +63,9 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     }
 
     /** Fills in the options that were not given from the stored target. */
-    public TargetRequest over(TargetRecord known, TargetProvider provider) {
+    public TargetRequest withDefaultsFrom(TargetRecord known, TargetProvider provider) {
         Map<String, String> all = new HashMap<>(known.settings());
-        all.keySet().removeIf(key -> !COMMON.contains(key) && !provider.options().contains(key));
+        all.keySet().removeIf(key -> !COMMON_OPTIONS.contains(key) && !provider.options().contains(key));
         Map<String, Secret> secrets = new HashMap<>(known.credentials());
         // A new source of credentials replaces the old one. The proxy's login stays until a new one is given.
         if (provider.credentialOptions().stream().anyMatch(key -> setting(key).isPresent())
@@ -90,7 +90,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     /** Removes the rate limit settings, which providers do not handle. */
     public TargetRequest withoutRateLimit() {
         Map<String, String> rest = new HashMap<>(settings);
-        rest.keySet().removeAll(TargetRateLimit.among(settings).keySet());
+        rest.keySet().removeAll(TargetRateLimit.extractSettings(settings).keySet());
         return new TargetRequest(name, type, rest, credentials);
     }
 
@@ -105,15 +105,15 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     }
 
     /** Reads the pack limits from a target's settings. */
-    public static PackSize packs(Map<String, String> settings) {
+    public static PackSize packSize(Map<String, String> settings) {
         return new PackSize(
-                Optional.ofNullable(settings.get(PACK_SIZE)).map(Long::parseLong).orElse(USUAL_PACKS.bytes()),
-                Optional.ofNullable(settings.get(PACK_OBJECTS)).map(Integer::parseInt).orElse(USUAL_PACKS.objects()));
+                Optional.ofNullable(settings.get(PACK_SIZE)).map(Long::parseLong).orElse(DEFAULT_PACK_SIZE.bytes()),
+                Optional.ofNullable(settings.get(PACK_OBJECTS)).map(Integer::parseInt).orElse(DEFAULT_PACK_SIZE.objects()));
     }
 
     /** Validates the requested pack limits, and returns them as settings. */
-    public Map<String, String> packs() throws TierException {
-        PackSize usual = USUAL_PACKS;
+    public Map<String, String> packSettings() throws TierException {
+        PackSize usual = DEFAULT_PACK_SIZE;
         long bytes = usual.bytes();
         int objects = usual.objects();
         Optional<String> size = setting(PACK_SIZE);
@@ -123,19 +123,19 @@ public record TargetRequest(String name, String type, Map<String, String> settin
             } catch (IllegalArgumentException e) {
                 throw new TierException("--pack-size " + size.get() + ": " + e.getMessage(), e).forOption(PACK_SIZE);
             }
-            if (bytes < LEAST_PACK.bytes() || bytes > LARGEST_PACK.bytes()) {
+            if (bytes < MIN_PACK_SIZE.bytes() || bytes > MAX_PACK_SIZE.bytes()) {
                 throw new TierException(
                         "--pack-size is %s; choose %s to %s, or --pack-objects 1 for no packs".formatted(
-                                new DataSize(bytes), LEAST_PACK, LARGEST_PACK)).forOption(PACK_SIZE);
+                                new DataSize(bytes), MIN_PACK_SIZE, MAX_PACK_SIZE)).forOption(PACK_SIZE);
             }
         }
         Optional<String> most = setting(PACK_OBJECTS);
         if (most.isPresent()) {
             objects = most.get().matches("[0-9]{1,4}") ? Integer.parseInt(most.get()) : 0;
-            if (objects < 1 || objects > SharedPack.MOST) {
+            if (objects < 1 || objects > SharedPack.MAX_INTENTS) {
                 throw new TierException(
                         "--pack-objects " + most.get() + " is not a valid number of objects; write one from 1 to "
-                                + SharedPack.MOST).forOption(PACK_OBJECTS);
+                                + SharedPack.MAX_INTENTS).forOption(PACK_OBJECTS);
             }
         }
         return Map.of(PACK_SIZE, Long.toString(bytes), PACK_OBJECTS, Integer.toString(objects));
@@ -225,7 +225,7 @@ public record TargetRequest(String name, String type, Map<String, String> settin
     /** Refuses what this type of target would ignore. */
     public void allowOnly(Set<String> keys) throws TierException {
         for (String given : settings.keySet()) {
-            if (setting(given).isPresent() && !COMMON.contains(given) && !keys.contains(given)) {
+            if (setting(given).isPresent() && !COMMON_OPTIONS.contains(given) && !keys.contains(given)) {
                 throw new TierException(
                         "--" + given + " means nothing to a target of type " + type + "; leave it out").forOption(given);
             }

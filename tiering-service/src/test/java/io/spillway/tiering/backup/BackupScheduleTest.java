@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,7 +14,7 @@ class BackupScheduleTest {
     private static final Duration DAY = Duration.ofDays(1);
     private static final Instant START = Instant.parse("2026-12-17T02:00:00Z");
 
-    private final KeptTexts texts = new KeptTexts.InMemoryTexts();
+    private final StateStore texts = new StateStore.InMemoryStateStore();
 
     private BackupSchedule at(Instant now) {
         return new BackupSchedule(texts, DAY, Clock.fixed(now, ZoneOffset.UTC));
@@ -30,10 +30,10 @@ class BackupScheduleTest {
 
     @Test
     void oneMakesUpForAllThatWereMissed() {
-        at(START).made("cold", START);
+        at(START).recordSuccess("cold", START);
         Instant late = START.plus(DAY.multipliedBy(5));
         assertThat(at(late).isDue("cold")).isTrue();
-        at(late).made("cold", late);
+        at(late).recordSuccess("cold", late);
         assertThat(at(late.plusSeconds(60)).isDue("cold")).isFalse();
         assertThat(at(late).of("cold").last()).contains(late);
         assertThat(at(late).of("cold").next()).isEqualTo(late.plus(DAY));
@@ -42,10 +42,10 @@ class BackupScheduleTest {
     @Test
     void aBackupFromTheFutureIsDueNow() {
         Instant ahead = START.plus(DAY.multipliedBy(365));
-        at(ahead).made("cold", ahead);
+        at(ahead).recordSuccess("cold", ahead);
         BackupSchedule schedule = at(START);
         assertThat(schedule.isDue("cold")).isTrue();
-        schedule.failed("cold");
+        schedule.recordFailure("cold");
         assertThat(schedule.isDue("cold")).as("it is tried again after an hour").isFalse();
         assertThat(at(START.plus(DAY)).isDue("cold")).isTrue();
     }
@@ -53,9 +53,9 @@ class BackupScheduleTest {
     @Test
     void oneThatFailedIsTriedAgainAfterAnHour() {
         Instant due = START.plus(DAY);
-        at(START).made("cold", START);
+        at(START).recordSuccess("cold", START);
         BackupSchedule schedule = at(due);
-        schedule.failed("cold");
+        schedule.recordFailure("cold");
         assertThat(schedule.isDue("cold")).isFalse();
         assertThat(schedule.of("cold").next()).isEqualTo(due.plus(Duration.ofHours(1)));
         assertThat(schedule.of("cold").last()).contains(START);

@@ -29,8 +29,8 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;
 import io.spillway.keys.RecoveryKey;
-import io.spillway.tier.target.OwnershipProof;
-import io.spillway.tiering.keys.RecoveredKeys.Missing;
+import io.spillway.tier.target.OwnershipCheck;
+import io.spillway.tiering.keys.RecoveredKeys.MissingKeyPolicy;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,7 @@ class AccountKeysTest {
     private static final ClusterId CLUSTER = new ClusterId(new UUID(1, 2));
     private static final AccountName ALICE = new AccountName("alice");
     private static final AccountName BOB = new AccountName("bob");
-    private static final OwnershipProof OURS = () -> {};
+    private static final OwnershipCheck OURS = () -> {};
 
     @TempDir
     Path folder;
@@ -55,7 +55,7 @@ class AccountKeysTest {
     @BeforeEach
     void open() throws Exception {
         target = Files.createDirectory(folder.resolve("target"));
-        store = new DirectoryCloudStore(new DirectoryTarget(target, DirectoryCloudStore.mark(target), ""));
+        store = new DirectoryCloudStore(new DirectoryTarget(target, DirectoryCloudStore.initializeTarget(target), ""));
         keys = openKeys();
     }
 
@@ -74,7 +74,7 @@ class AccountKeysTest {
     }
 
     private RecoveredKeys recover(RecoveryKey key) throws Exception {
-        return RecoveredKeys.in(store, "cold", CLUSTER, Optional.of(key), Missing.REFUSED);
+        return RecoveredKeys.unwrapFrom(store, "cold", CLUSTER, Optional.of(key), MissingKeyPolicy.REFUSED);
     }
 
     private List<String> filesWith(String text) throws IOException {
@@ -100,15 +100,15 @@ class AccountKeysTest {
 
     @Test
     void aKeyStaysTheSameAndTheRecoveryKeyOpensItsCopy() throws Exception {
-        RecoveryKey recovery = keys.begin().orElseThrow();
-        assertThat(keys.begin()).as("shown once").isEmpty();
-        EncryptionKey alice = targetKeys().of(ALICE).orElseThrow();
-        EncryptionKey namespace = targetKeys().ofNamespace().orElseThrow();
+        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        assertThat(keys.createRecoveryKeyIfAbsent()).as("shown once").isEmpty();
+        EncryptionKey alice = targetKeys().keyForAccount(ALICE).orElseThrow();
+        EncryptionKey namespace = targetKeys().keyForNamespace().orElseThrow();
 
         keys = openKeys();
 
-        assertThat(targetKeys().of(ALICE).orElseThrow().secret()).isEqualTo(alice.secret());
-        assertThat(targetKeys().of(BOB).orElseThrow().id()).isNotEqualTo(alice.id());
+        assertThat(targetKeys().keyForAccount(ALICE).orElseThrow().secret()).isEqualTo(alice.secret());
+        assertThat(targetKeys().keyForAccount(BOB).orElseThrow().id()).isNotEqualTo(alice.id());
         RecoveredKeys recovered = recover(RecoveryKey.parse(recovery.text()));
         assertThat(recovered.owners()).hasSize(3).containsValue("alice").containsValue("bob");
         assertThat(recovered.find(alice.id()).orElseThrow().secret()).isEqualTo(alice.secret());
@@ -119,11 +119,11 @@ class AccountKeysTest {
 
     @Test
     void withoutTheRightRecoveryKeyNothingIsOpened() throws Exception {
-        keys.begin();
-        targetKeys().of(ALICE);
+        keys.createRecoveryKeyIfAbsent();
+        targetKeys().keyForAccount(ALICE);
 
         assertThatExceptionOfType(CredentialsException.class)
-                .isThrownBy(() -> RecoveredKeys.in(store, "cold", CLUSTER, Optional.empty(), Missing.ACCEPTED))
+                .isThrownBy(() -> RecoveredKeys.unwrapFrom(store, "cold", CLUSTER, Optional.empty(), MissingKeyPolicy.ACCEPTED))
                 .withMessageContaining("--recovery-key");
         assertThatExceptionOfType(CredentialsException.class)
                 .isThrownBy(() -> recover(RecoveryKey.create(new SecureRandom())))
@@ -132,64 +132,64 @@ class AccountKeysTest {
 
     @Test
     void aDamagedFileIsToldAndItsCopyInTheTargetStays() throws Exception {
-        RecoveryKey recovery = keys.begin().orElseThrow();
-        EncryptionKey alice = targetKeys().of(ALICE).orElseThrow();
-        EncryptionKey bob = targetKeys().of(BOB).orElseThrow();
+        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        EncryptionKey alice = targetKeys().keyForAccount(ALICE).orElseThrow();
+        EncryptionKey bob = targetKeys().keyForAccount(BOB).orElseThrow();
         Path file = folder.resolve(SecretFiles.ACCOUNT_KEYS).resolve(alice.id() + ".key");
         String good = Files.readString(file);
         Files.writeString(file, good.replaceFirst("wrapped=.", "wrapped=z"));
 
         keys = openKeys();
 
-        assertThat(keys.damaged()).containsExactly(file);
+        assertThat(keys.damagedFiles()).containsExactly(file);
         assertThat(targetKeys().find(alice.id())).isEmpty();
         assertThat(targetKeys().find(bob.id())).isPresent();
-        RecoveryKey fresh = keys.renew();
-        targetKeys().bringAll();
-        assertThat(keys.confirm(fresh.publicHalf())).isTrue();
-        targetKeys().bringAll();
+        RecoveryKey fresh = keys.rotateRecoveryKey();
+        targetKeys().syncAllKeys();
+        assertThat(keys.confirmRecoveryKey(fresh.publicHalf())).isTrue();
+        targetKeys().syncAllKeys();
         assertThat(recover(recovery).find(alice.id())).as("all that is left of the key").isPresent();
         Files.writeString(file, good);
-        assertThat(openKeys().damaged()).isEmpty();
+        assertThat(openKeys().damagedFiles()).isEmpty();
     }
 
     /** So that a restore from there can read what is in others. */
     @Test
     void aPlainTargetGetsCopiesOfTheKeysToo() throws Exception {
-        RecoveryKey recovery = keys.begin().orElseThrow();
+        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
         Path other = Files.createDirectory(folder.resolve("other"));
         EncryptionKey alice = new TargetKeys(keys,
-                new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.mark(other), "")), OURS, CLUSTER,
+                new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.initializeTarget(other), "")), OURS, CLUSTER,
                 "other",
-                Encryption.ON).of(ALICE).orElseThrow();
+                Encryption.ON).keyForAccount(ALICE).orElseThrow();
 
-        assertThat(targetKeys(Encryption.OFF).ofNamespace()).isEmpty();
+        assertThat(targetKeys(Encryption.OFF).keyForNamespace()).isEmpty();
 
         assertThat(recover(recovery).find(alice.id())).isPresent();
-        assertThat(recover(recovery).there()).isEqualTo(Encryption.OFF);
+        assertThat(recover(recovery).targetEncryption()).isEqualTo(Encryption.OFF);
         assertThatExceptionOfType(CredentialsException.class)
-                .isThrownBy(() -> RecoveredKeys.in(store, "cold", CLUSTER, Optional.empty(), Missing.REFUSED))
+                .isThrownBy(() -> RecoveredKeys.unwrapFrom(store, "cold", CLUSTER, Optional.empty(), MissingKeyPolicy.REFUSED))
                 .withMessageContaining("--without-recovery-key");
-        assertThat(RecoveredKeys.in(store, "cold", CLUSTER, Optional.empty(), Missing.ACCEPTED).owners()).isEmpty();
+        assertThat(RecoveredKeys.unwrapFrom(store, "cold", CLUSTER, Optional.empty(), MissingKeyPolicy.ACCEPTED).owners()).isEmpty();
     }
 
     @Test
     void theFormerRecoveryKeyWorksUntilTheNewOneIsConfirmed() throws Exception {
-        RecoveryKey former = keys.begin().orElseThrow();
-        EncryptionKey alice = targetKeys().of(ALICE).orElseThrow();
-        assertThat(keys.confirm(former.publicHalf())).isTrue();
+        RecoveryKey former = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        EncryptionKey alice = targetKeys().keyForAccount(ALICE).orElseThrow();
+        assertThat(keys.confirmRecoveryKey(former.publicHalf())).isTrue();
         assertThat(openKeys().recovery().orElseThrow().confirmed()).isPresent();
 
-        RecoveryKey fresh = keys.renew();
+        RecoveryKey fresh = keys.rotateRecoveryKey();
 
         assertThat(recover(former).find(alice.id())).as("nothing has reached the target yet").isPresent();
-        targetKeys().bringAll();
+        targetKeys().syncAllKeys();
         assertThat(recover(former).find(alice.id())).isPresent();
         assertThat(recover(fresh).find(alice.id()).orElseThrow().secret()).isEqualTo(alice.secret());
-        assertThat(keys.confirm(former.publicHalf())).isFalse();
+        assertThat(keys.confirmRecoveryKey(former.publicHalf())).isFalse();
 
-        assertThat(keys.confirm(fresh.publicHalf())).isTrue();
-        targetKeys().bringAll();
+        assertThat(keys.confirmRecoveryKey(fresh.publicHalf())).isTrue();
+        targetKeys().syncAllKeys();
 
         assertThat(recover(fresh).find(alice.id())).isPresent();
         assertThatExceptionOfType(CredentialsException.class).isThrownBy(() -> recover(former));
@@ -197,12 +197,12 @@ class AccountKeysTest {
 
     @Test
     void copiesThatSomebodyRemovedComeBackWithTheNextBackup() throws Exception {
-        RecoveryKey recovery = keys.begin().orElseThrow();
+        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
         TargetKeys there = targetKeys();
-        EncryptionKey alice = there.of(ALICE).orElseThrow();
+        EncryptionKey alice = there.keyForAccount(ALICE).orElseThrow();
         removeCopies();
 
-        there.ofNamespace();
+        there.keyForNamespace();
 
         assertThat(recover(recovery).find(alice.id())).isPresent();
     }
@@ -210,8 +210,8 @@ class AccountKeysTest {
     /** The public half stands in the bucket, so anybody who may write there could wrap a key with it. */
     @Test
     void aKeyThatSomebodyPlantedIsNotTakenOver() throws Exception {
-        RecoveryKey recovery = keys.begin().orElseThrow();
-        EncryptionKey alice = targetKeys().of(ALICE).orElseThrow();
+        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        EncryptionKey alice = targetKeys().keyForAccount(ALICE).orElseThrow();
         EncryptionKey planted = new EncryptionKey("0".repeat(32), new byte[32]);
         byte[] wrapped = recovery.publicHalf().wrap(
                 ("alice\n" + HexFormat.of().formatHex(planted.secret())).getBytes(StandardCharsets.US_ASCII),
@@ -229,13 +229,13 @@ class AccountKeysTest {
 
     @Test
     void theCopiesOfAPlainTargetDoNotPassInAnEncryptedOne() throws Exception {
-        RecoveryKey recovery = keys.begin().orElseThrow();
-        targetKeys().of(ALICE);
+        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        targetKeys().keyForAccount(ALICE);
         assertThat(recover(recovery).isKnownToBePlain()).isFalse();
 
         removeCopies();
         assertThat(recover(recovery).isKnownToBePlain()).as("without any").isFalse();
-        new TargetKeys(keys, store, OURS, CLUSTER, "plain", Encryption.OFF).bringAll();
+        new TargetKeys(keys, store, OURS, CLUSTER, "plain", Encryption.OFF).syncAllKeys();
 
         assertThatExceptionOfType(CredentialsException.class).isThrownBy(() -> recover(recovery))
                 .withMessageContaining("written for a target named \"plain\"");
@@ -243,11 +243,11 @@ class AccountKeysTest {
 
     @Test
     void aNodeThatIsRestoredKnowsWhatWasDestroyedAndTellsATargetThatWasAway(@TempDir Path again) throws Exception {
-        RecoveryKey recovery = keys.begin().orElseThrow();
+        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
         Path other = Files.createDirectory(folder.resolve("other"));
-        var away = new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.mark(other), ""));
-        String alice = new TargetKeys(keys, away, OURS, CLUSTER, "away", Encryption.ON).of(ALICE).orElseThrow().id();
-        String bob = targetKeys().of(BOB).orElseThrow().id();
+        var away = new DirectoryCloudStore(new DirectoryTarget(other, DirectoryCloudStore.initializeTarget(other), ""));
+        String alice = new TargetKeys(keys, away, OURS, CLUSTER, "away", Encryption.ON).keyForAccount(ALICE).orElseThrow().id();
+        String bob = targetKeys().keyForAccount(BOB).orElseThrow().id();
         keys.destroy(ALICE);
         targetKeys().remove(alice);
         WrappedKey forged = new WrappedKey(bob, recovery.publicHalf(), "cold", Encryption.ON, "");
@@ -255,36 +255,36 @@ class AccountKeysTest {
                 new InMemoryUploadJournal());
 
         MasterKey master = MasterKey.load(again.resolve("master.key"), true, MasterKeySource.LOCAL, new SecureRandom());
-        recover(recovery).keepIn(AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC()));
+        recover(recovery).importInto(AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC()));
         AccountKeys restored = AccountKeys.open(again, master, new SecureRandom(), Clock.systemUTC());
-        new TargetKeys(restored, away, OURS, CLUSTER, "away", Encryption.ON).bringAll();
+        new TargetKeys(restored, away, OURS, CLUSTER, "away", Encryption.ON).syncAllKeys();
 
-        assertThat(restored.destroyed()).containsExactly(alice);
-        assertThat(RecoveredKeys.in(away, "away", CLUSTER, Optional.of(recovery), Missing.REFUSED).owners().values())
+        assertThat(restored.destroyedIds()).containsExactly(alice);
+        assertThat(RecoveredKeys.unwrapFrom(away, "away", CLUSTER, Optional.of(recovery), MissingKeyPolicy.REFUSED).owners().values())
                 .containsExactly("bob");
         assertThat(filesWith("key=")).noneMatch(file -> file.contains("/keys/" + alice));
     }
 
     @Test
     void aNodeThatWasReplacedChangesNoKeys() throws Exception {
-        RecoveryKey recovery = keys.begin().orElseThrow();
-        targetKeys().of(ALICE);
+        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        targetKeys().keyForAccount(ALICE);
         TargetKeys fenced = new TargetKeys(keys, store, () -> {
             throw new CloudException.Refused("using it", "another node has taken it over");
         }, CLUSTER, "cold", Encryption.ON);
-        keys.renew();
+        keys.rotateRecoveryKey();
 
-        assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(() -> fenced.of(ALICE));
-        assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(fenced::ofNamespace);
+        assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(() -> fenced.keyForAccount(ALICE));
+        assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(fenced::keyForNamespace);
         assertThatExceptionOfType(CloudException.Refused.class).isThrownBy(() -> fenced.remove("0"));
         assertThat(recover(recovery).owners()).hasSize(1);
     }
 
     @Test
     void aDestroyedKeyIsNowhereEvenAfterAPowerCut() throws Exception {
-        RecoveryKey recovery = keys.begin().orElseThrow();
-        EncryptionKey alice = targetKeys().of(ALICE).orElseThrow();
-        targetKeys().of(BOB);
+        RecoveryKey recovery = keys.createRecoveryKeyIfAbsent().orElseThrow();
+        EncryptionKey alice = targetKeys().keyForAccount(ALICE).orElseThrow();
+        targetKeys().keyForAccount(BOB);
         Path file = folder.resolve(SecretFiles.ACCOUNT_KEYS).resolve(alice.id() + ".key");
         String before = Files.readString(file);
 
@@ -296,10 +296,10 @@ class AccountKeysTest {
         assertThat(file).doesNotExist();
         assertThat(targetKeys().find(alice.id())).isEmpty();
         assertThat(recover(recovery).owners()).as("the target was away").containsValue("alice");
-        targetKeys().ofNamespace();
+        targetKeys().keyForNamespace();
         assertThat(recover(recovery).owners()).as("its next backup removes the copy").containsValue("bob")
                 .doesNotContainValue("alice");
-        assertThat(targetKeys().of(ALICE).orElseThrow().id()).as("what comes now has a key of its own")
+        assertThat(targetKeys().keyForAccount(ALICE).orElseThrow().id()).as("what comes now has a key of its own")
                 .isNotEqualTo(alice.id());
     }
 }

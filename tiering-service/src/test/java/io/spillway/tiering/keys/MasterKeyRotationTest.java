@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.account.SealedAccessKeys;
 import io.spillway.cluster.account.SealedFunctions;
 import io.spillway.cluster.account.SealedIdentities;
-import io.spillway.cluster.account.SealedTexts;
+import io.spillway.cluster.account.SealedStateStore;
 import io.spillway.cluster.api.account.AccessKeys.AccessKey;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.name.AccountName;
@@ -41,9 +41,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 /** Everything that the master key seals, as a node has it on its disk. */
 class MasterKeyRotationTest {
     /** A node that is alone. */
-    private static final MasterKeyRotation.Others ALONE = new MasterKeyRotation.Others() {
+    private static final MasterKeyRotation.ClusterPeers ALONE = new MasterKeyRotation.ClusterPeers() {
         @Override
-        public boolean areThere() {
+        public boolean hasPeers() {
             return false;
         }
 
@@ -53,7 +53,7 @@ class MasterKeyRotationTest {
         }
 
         @Override
-        public void unite() {
+        public void syncKeyFiles() {
             // It has its own files.
         }
 
@@ -99,16 +99,16 @@ class MasterKeyRotationTest {
     }
 
     private final Dice dice = new Dice();
-    private MasterKeyRotation.Others others = ALONE;
+    private MasterKeyRotation.ClusterPeers others = ALONE;
 
     /** Another node with the same directory. It can be lost before any step, and then has the files of the step before. */
-    private final class OtherNode implements MasterKeyRotation.Others {
+    private final class OtherNode implements MasterKeyRotation.ClusterPeers {
         private final Path files = folder.resolve("other");
         private int left = Integer.MAX_VALUE;
         private int steps;
 
         @Override
-        public boolean areThere() {
+        public boolean hasPeers() {
             return true;
         }
 
@@ -118,7 +118,7 @@ class MasterKeyRotationTest {
         }
 
         @Override
-        public void unite() throws IOException {
+        public void syncKeyFiles() throws IOException {
             opensEverything();
             if (left-- == 0) {
                 throw new IOException("the other node is lost");
@@ -149,9 +149,9 @@ class MasterKeyRotationTest {
         private void opensEverything() throws IOException {
             MasterKey theirs = MasterKey.load(files.resolve("master.key"), false, MasterKeySource.LOCAL,
                     new SecureRandom());
-            SealedAccessKeys.requireOpen(directory.accessKeys(), theirs);
-            SealedTargets.requireOpen(directory.targets(), theirs);
-            assertThat(AccountKeys.open(files, theirs, new SecureRandom(), Clock.systemUTC()).damaged()).isEmpty();
+            SealedAccessKeys.requireDecryptable(directory.accessKeys(), theirs);
+            SealedTargets.requireDecryptable(directory.targets(), theirs);
+            assertThat(AccountKeys.open(files, theirs, new SecureRandom(), Clock.systemUTC()).damagedFiles()).isEmpty();
         }
     }
 
@@ -162,9 +162,9 @@ class MasterKeyRotationTest {
         accessKeys.add(FIRST, Optional.empty());
         accessKeys.add(SECOND, Optional.empty());
         targets.put(COLD);
-        accounts.begin();
-        accounts.of(ALICE.value());
-        accounts.of(AccountKeys.NAMESPACE);
+        accounts.createRecoveryKeyIfAbsent();
+        accounts.keyFor(ALICE.value());
+        accounts.keyFor(AccountKeys.NAMESPACE_OWNER);
     }
 
     private void open() throws IOException {
@@ -178,7 +178,7 @@ class MasterKeyRotationTest {
         renewal = new MasterKeyRotation(master,
                 List.of(accessKeys, targets, webhooks, SealedSites.open(directory, master),
                         new SealedIdentities(directory, master), new SealedFunctions(directory, master),
-                        new SealedTexts(directory.texts(), master)),
+                        new SealedStateStore(directory.stateStore(), master)),
                 accounts, others);
     }
 
@@ -192,29 +192,29 @@ class MasterKeyRotationTest {
         open();
     }
 
-    private void requireEverything(AccountKeys.Kept alice) throws IOException {
+    private void requireEverything(AccountKeys.StoredKey alice) throws IOException {
         assertThat(accessKeys.find("AK1")).contains(FIRST);
         assertThat(accessKeys.find("AK2")).contains(SECOND);
         assertThat(targets.find("cold")).contains(COLD);
-        assertThat(accounts.damaged()).isEmpty();
-        assertThat(accounts.of(ALICE.value()).key().secret()).isEqualTo(alice.key().secret());
+        assertThat(accounts.damagedFiles()).isEmpty();
+        assertThat(accounts.keyFor(ALICE.value()).key().secret()).isEqualTo(alice.key().secret());
         assertThat(accounts.recovery().orElseThrow().publicHalf()).isEqualTo(alice.recovery());
     }
 
     private void requireThatNothingOpensWith(Path former) throws IOException {
         MasterKey old = MasterKey.load(former, false, MasterKeySource.LOCAL, dice);
         assertThat(directory.accessKeys()).hasSize(2).allSatisfy(key -> assertThatThrownBy(
-                () -> SealedAccessKeys.requireOpen(List.of(key), old)).hasMessageContaining("another master key"));
-        assertThatThrownBy(() -> SealedTargets.requireOpen(directory.targets(), old))
+                () -> SealedAccessKeys.requireDecryptable(List.of(key), old)).hasMessageContaining("another master key"));
+        assertThatThrownBy(() -> SealedTargets.requireDecryptable(directory.targets(), old))
                 .hasMessageContaining("another master key");
-        assertThat(AccountKeys.open(folder, old, dice, Clock.systemUTC()).damaged())
+        assertThat(AccountKeys.open(folder, old, dice, Clock.systemUTC()).damagedFiles())
                 .as("two keys and the recovery pair")
                 .hasSize(3);
     }
 
     @Test
     void aPowerCutAtAnyStepLeavesANodeThatOpensEverythingAndGoesOn() throws Exception {
-        AccountKeys.Kept alice = accounts.of(ALICE.value());
+        AccountKeys.StoredKey alice = accounts.keyFor(ALICE.value());
         Path former = folder.resolve("former");
         int steps = 0;
         boolean whole = false;
@@ -230,9 +230,9 @@ class MasterKeyRotationTest {
             dice.left = Integer.MAX_VALUE;
             restart();
             requireEverything(alice);
-            assertThat(master.isBeingRenewed()).isEqualTo(!whole && steps > 1);
+            assertThat(master.isRotating()).isEqualTo(!whole && steps > 1);
             renewal.resume();
-            assertThat(master.isBeingRenewed()).isFalse();
+            assertThat(master.isRotating()).isFalse();
             restart();
             requireEverything(alice);
             if (whole || steps > 1) {
@@ -246,9 +246,9 @@ class MasterKeyRotationTest {
     /** Between the last secret and the end, and with a file that was not renamed yet. */
     @Test
     void aPowerCutBeforeTheFormerKeyGoesIsMadeGoodToo() throws Exception {
-        AccountKeys.Kept alice = accounts.of(ALICE.value());
-        master.renew();
-        accessKeys.sealAgain();
+        AccountKeys.StoredKey alice = accounts.keyFor(ALICE.value());
+        master.rotate();
+        accessKeys.reseal();
         Files.write(folder.resolve("master.key.new"), new byte[5]);
         restart();
         requireEverything(alice);
@@ -263,8 +263,8 @@ class MasterKeyRotationTest {
     /** It would stay sealed with the former key for ever. */
     @Test
     void aKeyThatIsMadeMeanwhileIsSealedWithTheNewOne() throws Exception {
-        master.renew();
-        accessKeys.sealAgain();
+        master.rotate();
+        accessKeys.reseal();
         AccessKey late = new AccessKey("AK3", new Secret("late"), ALICE);
         accessKeys.add(late, Optional.empty());
 
@@ -276,20 +276,20 @@ class MasterKeyRotationTest {
 
     @Test
     void theFormerKeyStaysWhileAFileIsDamagedThatOnlyItOpens() throws Exception {
-        AccountKeys.Kept alice = accounts.of(ALICE.value());
+        AccountKeys.StoredKey alice = accounts.keyFor(ALICE.value());
         Path key = folder.resolve(SecretFiles.ACCOUNT_KEYS).resolve(alice.key().id() + ".key");
         String good = Files.readString(key);
         Files.writeString(key, good.replaceFirst("wrapped=.", "wrapped=z"));
-        master.renew();
+        master.rotate();
         restart();
 
         renewal.resume();
 
-        assertThat(master.isBeingRenewed()).isTrue();
+        assertThat(master.isRotating()).isTrue();
         Files.writeString(key, good);
         restart();
         renewal.resume();
-        assertThat(master.isBeingRenewed()).isFalse();
+        assertThat(master.isRotating()).isFalse();
         restart();
         requireEverything(alice);
     }
@@ -299,7 +299,7 @@ class MasterKeyRotationTest {
         OtherNode other = new OtherNode();
         others = other;
         restart();
-        AccountKeys.Kept alice = accounts.of(ALICE.value());
+        AccountKeys.StoredKey alice = accounts.keyFor(ALICE.value());
         other.copy();
         Path former = folder.resolve("former");
         boolean whole = false;
@@ -322,6 +322,6 @@ class MasterKeyRotationTest {
         assertThat(Files.size(file)).isEqualTo(32);
         MasterKey old = MasterKey.load(former, false, MasterKeySource.LOCAL, dice);
         assertThat(directory.accessKeys()).allSatisfy(key -> assertThatThrownBy(
-                () -> SealedAccessKeys.requireOpen(List.of(key), old)).hasMessageContaining("another master key"));
+                () -> SealedAccessKeys.requireDecryptable(List.of(key), old)).hasMessageContaining("another master key"));
     }
 }

@@ -45,8 +45,8 @@ class MeteredTransitionsTest {
         for (int start = 1; start <= 3; start++) {
             try (MeteredTransitions counted = at(NOON)) {
                 counted.advance(RECALL, new TransitionState.Recalled());
-                assertThat(counted.today()).containsEntry(MeteredTransitions.HERE, new Moves(0, 0, 0, start, 0));
-                assertThat(counted.sinceStart()).containsEntry(MeteredTransitions.HERE, new Moves(0, 0, 0, 1, 0));
+                assertThat(counted.today()).containsEntry(MeteredTransitions.RECALLS_KEY, new Moves(0, 0, 0, start, 0));
+                assertThat(counted.sinceStart()).containsEntry(MeteredTransitions.RECALLS_KEY, new Moves(0, 0, 0, 1, 0));
             }
         }
         try (MeteredTransitions counted = at(NOON.plus(Duration.ofDays(1)))) {

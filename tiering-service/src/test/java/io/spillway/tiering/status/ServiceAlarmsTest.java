@@ -25,7 +25,7 @@ class ServiceAlarmsTest {
     private final AlarmBook alarms = new AlarmBook(Clock.systemUTC());
 
     private void look(List<NodeReport> nodes, VolumeReport... volumes) {
-        ServiceAlarms.look(new ClusterStatus(new ClusterId(new UUID(0, 0)), new StoragePolicyName("twice"), List.of(),
+        ServiceAlarms.updateAlarms(new ClusterStatus(new ClusterId(new UUID(0, 0)), new StoragePolicyName("twice"), List.of(),
                 List.of(volumes), nodes, true, List.of(), Optional.empty()), alarms);
     }
 
@@ -45,15 +45,15 @@ class ServiceAlarmsTest {
     @Test
     void aSilentNodeHasAnAlarmThatSaysWhatTheNextFailureWouldStop() {
         look(List.of(well(0), well(1), silent(2)));
-        assertThat(alarms.standing()).singleElement().satisfies(alarm -> {
+        assertThat(alarms.activeAlarms()).singleElement().satisfies(alarm -> {
             assertThat(alarm.subject()).isEqualTo("node " + NODES.getLast());
             assertThat(alarm.message()).contains("If one more fails", "spillway node replace " + NODES.getLast());
         });
         look(List.of(well(0), well(1), well(2)));
-        assertThat(alarms.standing()).isEmpty();
+        assertThat(alarms.activeAlarms()).isEmpty();
         look(List.of(well(0), well(1), silent(2)));
         look(List.of(well(0), well(1)));
-        assertThat(alarms.standing()).as("it was replaced").isEmpty();
+        assertThat(alarms.activeAlarms()).as("it was replaced").isEmpty();
     }
 
     @Test
@@ -61,7 +61,7 @@ class ServiceAlarmsTest {
         alarms.raise("object a\nb", "is damaged");
         alarms.raise("object a\rb", "is damaged");
         look(List.of(well(0)));
-        assertThat(alarms.standing()).hasSize(2);
+        assertThat(alarms.activeAlarms()).hasSize(2);
     }
 
     @Test
@@ -70,27 +70,27 @@ class ServiceAlarmsTest {
             for (int i = 0; i < 3; i++) {
                 look(List.of(well(0), new NodeReport(NODES.get(1), 100, 100, false, troubles)));
             }
-            assertThat(alarms.standing()).singleElement().extracting(Alarm::subject, Alarm::message)
+            assertThat(alarms.activeAlarms()).singleElement().extracting(Alarm::subject, Alarm::message)
                     .containsExactly("configuration of node " + NODES.get(1), String.join(". ", troubles));
         }
         look(List.of(well(0), well(1)));
-        assertThat(alarms.standing()).isEmpty();
+        assertThat(alarms.activeAlarms()).isEmpty();
     }
 
     @Test
     void aVolumeHasAnAlarmUnlessAnOperatorWantsItSoOrItsNodeIsSilent() {
         look(List.of(well(0)), volume(20, 50, false));
-        assertThat(alarms.standing()).singleElement()
+        assertThat(alarms.activeAlarms()).singleElement()
                 .satisfies(alarm -> assertThat(alarm.message()).contains("nearly full: 20 B", "history purge"));
         look(List.of(well(0)), volume(500, 50, false));
-        assertThat(alarms.standing()).isEmpty();
+        assertThat(alarms.activeAlarms()).isEmpty();
         look(List.of(well(0)), volume(500, 0, false));
-        assertThat(alarms.standing()).singleElement()
+        assertThat(alarms.activeAlarms()).singleElement()
                 .satisfies(alarm -> assertThat(alarm.message()).isEqualTo("takes no objects: read-only"));
         look(List.of(well(0)), volume(500, 0, true));
-        assertThat(alarms.standing()).isEmpty();
+        assertThat(alarms.activeAlarms()).isEmpty();
         look(List.of(silent(0)), volume(500, 0, false));
-        assertThat(alarms.standing()).singleElement()
+        assertThat(alarms.activeAlarms()).singleElement()
                 .satisfies(alarm -> assertThat(alarm.subject()).startsWith("node"));
     }
 
@@ -98,6 +98,6 @@ class ServiceAlarmsTest {
     void aSecondFailureChangesTheAdviceForBothNodes() {
         look(List.of(well(0), well(1), silent(2)));
         look(List.of(well(0), silent(1), silent(2)));
-        assertThat(alarms.standing()).hasSize(2).allMatch(alarm -> alarm.message().endsWith("cluster recover"));
+        assertThat(alarms.activeAlarms()).hasSize(2).allMatch(alarm -> alarm.message().endsWith("cluster recover"));
     }
 }

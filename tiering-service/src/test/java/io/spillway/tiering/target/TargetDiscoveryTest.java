@@ -29,7 +29,7 @@ final class TargetDiscoveryTest {
         TargetProvider provider = providers.of("s3");
         TargetRecord known = new TargetRecord("cold", "s3", "f", 1, kept,
                 Map.of("aws_access_key_id", new Secret("id"), "aws_secret_access_key", new Secret("secret")));
-        TargetRequest request = new TargetRequest("cold", "s3", given, Map.of()).over(known, provider);
+        TargetRequest request = new TargetRequest("cold", "s3", given, Map.of()).withDefaultsFrom(known, provider);
         return new TargetDiscovery(providers, () -> level).complete(request,
                 provider.settings(providers.options(request)),
                 Optional.of(known));
@@ -85,7 +85,7 @@ final class TargetDiscoveryTest {
     void aRestoreKeepsARegionThatTheServiceDoesNotTell() {
         Map<String, String> former = Map.of("region", "eastus", "redundancy", "Standard_GRS");
 
-        assertThat(RestoreSource.restored(new TargetRequest("cold", "azure", Map.of(), Map.of()), Map.of(), former,
+        assertThat(RestoreSource.mergeSettings(new TargetRequest("cold", "azure", Map.of(), Map.of()), Map.of(), former,
                 FormatLevel.V25)).isEqualTo(former);
         assertThat(restored(Map.of(), former, FormatLevel.V25)).containsEntry("region", "us-east-1");
     }
@@ -98,7 +98,7 @@ final class TargetDiscoveryTest {
 
     private static Map<String, String> restored(Map<String, String> given, Map<String, String> former,
             FormatLevel level) {
-        return RestoreSource.restored(new TargetRequest("cold", "s3", given, Map.of()),
+        return RestoreSource.mergeSettings(new TargetRequest("cold", "s3", given, Map.of()),
                 TargetDiscovery.withDefaultProxy(OF_FORMAT_23), former, level);
     }
 }

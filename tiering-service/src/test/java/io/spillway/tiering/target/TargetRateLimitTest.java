@@ -21,7 +21,7 @@ class TargetRateLimitTest {
             "2026-12-21T06:59:00Z,20",
             "2026-12-19T22:30:00Z,50", "2026-12-19T23:30:00Z,20"})
     void officeHoursHaveARateOfTheirOwn(Instant instant, double mib) throws Exception {
-        TargetRateLimit pace = FREE.with(Map.of("bandwidth",
+        TargetRateLimit pace = FREE.withSettings(Map.of("bandwidth",
                 "20MiB/s, 5 MiB/s mon-fri 08:00-18:00, 50MiB/s sat", "zone", "Europe/Paris"));
 
         assertThat(pace.at(instant).bytes()).isEqualTo(mib * MIB);
@@ -30,21 +30,21 @@ class TargetRateLimitTest {
 
     @Test
     void anEstimateFollowsTheHours() throws Exception {
-        TargetRateLimit pace = FREE.with(Map.of("bandwidth", "1MiB/s 08:00-18:00"));
+        TargetRateLimit pace = FREE.withSettings(Map.of("bandwidth", "1MiB/s 08:00-18:00"));
         Instant five = Instant.parse("2026-12-21T17:00:00Z");
 
-        assertThat(pace.seconds(4200L << 20, five, 10 * MIB, 10 * MIB)).isEqualTo(3600 + 60);
-        assertThat(pace.seconds((14 * (10 + 14 * 10) * 3600L) << 20, five, 10 * MIB, 10 * MIB)).isEqualTo(14 * 86_400);
+        assertThat(pace.estimateSeconds(4200L << 20, five, 10 * MIB, 10 * MIB)).isEqualTo(3600 + 60);
+        assertThat(pace.estimateSeconds((14 * (10 + 14 * 10) * 3600L) << 20, five, 10 * MIB, 10 * MIB)).isEqualTo(14 * 86_400);
     }
 
     @Test
     void whatIsNotGivenStaysAndNoneLiftsIt() throws Exception {
-        TargetRateLimit both = FREE.with(Map.of("bandwidth", "1GB/s")).with(Map.of("calls", "50"));
+        TargetRateLimit both = FREE.withSettings(Map.of("bandwidth", "1GB/s")).withSettings(Map.of("calls", "50"));
 
         assertThat(both.at(Instant.EPOCH)).isEqualTo(new Pace(1e9, 50));
         assertThat(TargetRateLimit.of(both.settings()).at(Instant.EPOCH)).isEqualTo(new Pace(1e9, 50));
-        assertThat(both.with(Map.of("bandwidth", "none")).text()).contains("50 calls a second");
-        assertThat(both.with(Map.of("bandwidth", "none", "calls", "none")).settings()).isEmpty();
+        assertThat(both.withSettings(Map.of("bandwidth", "none")).text()).contains("50 calls a second");
+        assertThat(both.withSettings(Map.of("bandwidth", "none", "calls", "none")).settings()).isEmpty();
         assertThat(FREE.at(Instant.EPOCH)).isEqualTo(Pace.FREE);
         assertThat(FREE.text()).isEmpty();
     }
@@ -61,7 +61,7 @@ class TargetRateLimitTest {
             "budget | 0 calls/day | is not a valid budget",
             "budget | 5GiB/day, x calls/day | is not a valid budget", "zone | Paris | time zone"})
     void whatCannotBeUnderstoodIsNamed(String name, String value, String message) {
-        assertThatExceptionOfType(TierException.class).isThrownBy(() -> FREE.with(Map.of(name, value)))
+        assertThatExceptionOfType(TierException.class).isThrownBy(() -> FREE.withSettings(Map.of(name, value)))
                 .withMessageContaining(message).withMessageContaining("write");
     }
 }

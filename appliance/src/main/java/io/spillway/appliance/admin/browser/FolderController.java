@@ -47,7 +47,7 @@ import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.text.Plural;
-import io.spillway.gateway.s3.auth.PresignedAddress.Request;
+import io.spillway.gateway.s3.auth.UrlPresigner.Request;
 import io.spillway.tiering.status.BucketIndex;
 import io.spillway.tiering.status.ObjectHistory;
 import org.jspecify.annotations.Nullable;

@@ -22,7 +22,7 @@ import io.micronaut.serde.annotation.Serdeable;
 import io.spillway.admin.ErrorAnswer;
 import io.spillway.admin.S3Answer;
 import io.spillway.appliance.admin.AccessFilter.Needs;
-import io.spillway.appliance.admin.AdminServer.Facts;
+import io.spillway.appliance.admin.AdminServer.NodeDescription;
 import io.spillway.appliance.admin.RequestNamespace;
 import io.spillway.appliance.admin.TenantFilter;
 import io.spillway.appliance.credentials.AdminKeys.Role;
@@ -33,7 +33,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Authoriser.Resource;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.gateway.s3.auth.PresignedAddress.Request;
+import io.spillway.gateway.s3.auth.UrlPresigner.Request;
 import io.spillway.tiering.status.ObjectHistory;
 import org.jspecify.annotations.Nullable;
 
@@ -49,10 +49,10 @@ public class S3Controller {
 
     private final S3Relay relay;
     private final ObjectHistory history;
-    private final Facts facts;
+    private final NodeDescription facts;
     private final Clock clock;
 
-    S3Controller(S3Relay relay, ObjectHistory history, Facts facts, Clock clock) {
+    S3Controller(S3Relay relay, ObjectHistory history, NodeDescription facts, Clock clock) {
         this.relay = relay;
         this.history = history;
         this.facts = facts;

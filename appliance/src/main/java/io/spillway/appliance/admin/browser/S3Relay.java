@@ -26,8 +26,8 @@ import io.micronaut.http.exceptions.HttpStatusException;
 import io.spillway.admin.AdminClient;
 import io.spillway.admin.AdminClient.UnreachableException;
 import io.spillway.admin.S3Answer;
-import io.spillway.appliance.admin.AdminServer.Facts;
-import io.spillway.appliance.admin.OwnApi;
+import io.spillway.appliance.admin.AdminServer.NodeDescription;
+import io.spillway.appliance.admin.LocalAdminApi;
 import io.spillway.appliance.admin.RequestNamespace;
 import io.spillway.appliance.admin.TenantFilter;
 import io.spillway.cluster.api.account.AccessKeyRegister;
@@ -39,8 +39,8 @@ import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Authoriser.Resource;
 import io.spillway.gateway.s3.S3GatewayConfiguration.Tls;
 import io.spillway.gateway.s3.access.RelayedClient;
-import io.spillway.gateway.s3.auth.PresignedAddress;
-import io.spillway.gateway.s3.auth.PresignedAddress.Request;
+import io.spillway.gateway.s3.auth.UrlPresigner;
+import io.spillway.gateway.s3.auth.UrlPresigner.Request;
 import jakarta.inject.Singleton;
 import org.jspecify.annotations.Nullable;
 
@@ -52,14 +52,14 @@ final class S3Relay implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     private final AccessKeyRegister keys;
-    private final Facts facts;
-    private final OwnApi api;
+    private final NodeDescription facts;
+    private final LocalAdminApi api;
     private final Clock clock;
     /** Leaves most connections of the admin port to administrators. */
     private final Semaphore tenantRequests = new Semaphore(32);
     private @Nullable HttpClient http;
 
-    S3Relay(AccessKeyRegister keys, Facts facts, OwnApi api, Clock clock) {
+    S3Relay(AccessKeyRegister keys, NodeDescription facts, LocalAdminApi api, Clock clock) {
         this.keys = keys;
         this.facts = facts;
         this.api = api;
@@ -70,7 +70,7 @@ final class S3Relay implements AutoCloseable {
     AccessKey keyOf(AccountName account, Action action, Resource resource) {
         return keys.list().stream()
                 .filter(entry -> entry.account().equals(account) && entry.rights().allow(action, resource))
-                .sorted(Comparator.comparing((AccessKeyRegister.KeyEntry entry) -> entry.end().orElse(Instant.MAX))
+                .sorted(Comparator.comparing((AccessKeyRegister.KeyEntry entry) -> entry.validUntil().orElse(Instant.MAX))
                         .thenComparing(entry -> entry.rights().access()).reversed())
                 .flatMap(entry -> keys.find(entry.id()).stream()).findFirst()
                 .orElseThrow(() -> new HttpStatusException(HttpStatus.CONFLICT, "account " + account
@@ -80,12 +80,12 @@ final class S3Relay implements AutoCloseable {
 
     /** The earlier of a time and the expiry of the key. */
     Instant limit(AccessKey key, Instant wanted) {
-        return keys.list().stream().filter(entry -> entry.id().equals(key.id())).flatMap(entry -> entry.end().stream())
+        return keys.list().stream().filter(entry -> entry.id().equals(key.id())).flatMap(entry -> entry.validUntil().stream())
                 .filter(wanted::isAfter).findFirst().orElse(wanted);
     }
 
     URI presign(@Nullable String host, AccessKey key, Request request, Duration valid) {
-        return new PresignedAddress(facts.s3At(host),
+        return new UrlPresigner(facts.s3At(host),
                 RequestNamespace.settings().map(Namespace::region).orElse(facts.configuration().s3().region()))
                 .sign(key, local(request),
                         clock.instant(), valid);
@@ -174,7 +174,7 @@ final class S3Relay implements AutoCloseable {
     }
 
     private java.net.http.HttpRequest outgoing(HttpRequest<?> caller, AccessKey key, Request request, String body) {
-        var client = new RelayedClient(InetAddress.ofLiteral(api.person(caller).replaceFirst("%.*", "")),
+        var client = new RelayedClient(InetAddress.ofLiteral(api.clientAddress(caller).replaceFirst("%.*", "")),
                 "https".equals(api.address().getScheme()));
         var outgoing = java.net.http.HttpRequest.newBuilder(presign("127.0.0.1", key, request, TIMEOUT))
                 .timeout(TIMEOUT)

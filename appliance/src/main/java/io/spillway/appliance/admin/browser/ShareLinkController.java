@@ -42,7 +42,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Authoriser.Resource;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.gateway.s3.auth.PresignedAddress;
+import io.spillway.gateway.s3.auth.UrlPresigner;
 import io.spillway.identity.credential.ShareLinks;
 import io.spillway.identity.credential.ShareLinks.Link;
 import io.spillway.membership.ClusterMembership;
@@ -91,7 +91,7 @@ public class ShareLinkController {
         requireReadable(caller, signer, bucket + "/" + key.value(), version);
         AccessKey alias = links.alias(signer);
         URI url = relay.presign(wanted.host(), alias,
-                new PresignedAddress.Request("GET", bucket + "/" + key.value(), query, Map.of()), valid);
+                new UrlPresigner.Request("GET", bucket + "/" + key.value(), query, Map.of()), valid);
         var link = new Link(alias.id(), bucket.value(), key.value(), signer.account().value(), signer.id(),
                 relay.limit(signer, clock.instant().plus(valid).truncatedTo(ChronoUnit.SECONDS)));
         links.add(link);
@@ -101,7 +101,7 @@ public class ShareLinkController {
     /** An outage is no reason to refuse a link. */
     private void requireReadable(HttpRequest<?> caller, AccessKey signer, String path, String version) {
         try {
-            S3Answer _ = relay.exchange(caller, signer, new PresignedAddress.Request("HEAD", path,
+            S3Answer _ = relay.exchange(caller, signer, new UrlPresigner.Request("HEAD", path,
                     version.isEmpty() ? "" : "versionId=" + AdminClient.encode(version), Map.of()), "");
         } catch (HttpStatusException e) {
             if (e.getStatus() == HttpStatus.NOT_FOUND || e.getStatus() == HttpStatus.FORBIDDEN) {

@@ -39,7 +39,7 @@ final class FieldFilter implements Ordered {
                 request.setAttribute(WARNING, String.join(", ", ignored.stream().limit(MAX_NAMED).toList()));
             }
             return null;
-        } catch (Mistake e) {
+        } catch (BadRequestException e) {
             return HttpResponse.badRequest(new ErrorAnswer(String.valueOf(e.getMessage())));
         }
     }

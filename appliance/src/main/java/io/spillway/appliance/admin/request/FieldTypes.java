@@ -12,18 +12,18 @@ import org.jspecify.annotations.Nullable;
 final class FieldTypes {
     private FieldTypes() {}
 
-    static void check(String field, @Nullable Object value, Argument<?> declared) throws Mistake {
+    static void check(String field, @Nullable Object value, Argument<?> declared) throws BadRequestException {
         Class<?> type = declared.getWrapperType();
         if (Collection.class.isAssignableFrom(type)) {
             if (!(value instanceof List<?> elements)) {
-                throw new Mistake(field, "must be a list");
+                throw new BadRequestException(field, "must be a list");
             }
             for (Object element : elements) {
                 check(field, element, declared.getTypeParameters()[0]);
             }
         } else if (type == Map.class) {
             if (!(value instanceof Map<?, ?> entries)) {
-                throw new Mistake(field, "must be an object");
+                throw new BadRequestException(field, "must be an object");
             }
             for (Map.Entry<?, ?> entry : entries.entrySet()) {
                 if (entry.getValue() != null) {
@@ -31,13 +31,13 @@ final class FieldTypes {
                 }
             }
         } else if (type == Boolean.class && !String.valueOf(value).matches("(?i)true|false|yes|no|1|0|")) {
-            throw new Mistake(field, "must be true or false");
+            throw new BadRequestException(field, "must be true or false");
         } else if (Number.class.isAssignableFrom(type) && !fits(value, type)) {
-            throw new Mistake(field, type == Double.class
+            throw new BadRequestException(field, type == Double.class
                     ? "must be a number"
                     : "must be a whole number of at most " + (type == Long.class ? Long.MAX_VALUE : Integer.MAX_VALUE));
         } else if (type == String.class && (value == null || value instanceof List || value instanceof Map)) {
-            throw new Mistake(field, "must be text");
+            throw new BadRequestException(field, "must be text");
         }
     }
 

@@ -23,19 +23,19 @@ final class JsonBody {
     private JsonBody() {}
 
     /** An empty body has no fields. Messages never quote a value, which may be a secret. */
-    static Map<?, ?> fields(byte[] body) throws Mistake {
+    static Map<?, ?> fields(byte[] body) throws BadRequestException {
         try (JsonParser parser = JSON.createParser(body)) {
             Object value = parser.nextToken() == null ? null : value(parser);
             if (parser.nextToken() != null) {
-                throw new Mistake("text follows the body's JSON; send one object");
+                throw new BadRequestException("text follows the body's JSON; send one object");
             }
             return switch (value) {
                 case null -> Map.of();
                 case Map<?, ?> fields -> fields;
-                default -> throw new Mistake("the body must be a JSON object");
+                default -> throw new BadRequestException("the body must be a JSON object");
             };
         } catch (IOException | NumberFormatException e) {
-            throw new Mistake("the body is not valid JSON"
+            throw new BadRequestException("the body is not valid JSON"
                     + (e instanceof JsonProcessingException json && json.getLocation() != null
                             ? " at line " + json.getLocation().getLineNr() + ", column "
                                     + json.getLocation().getColumnNr()
@@ -43,13 +43,13 @@ final class JsonBody {
         }
     }
 
-    private static @Nullable Object value(JsonParser parser) throws IOException, Mistake {
+    private static @Nullable Object value(JsonParser parser) throws IOException, BadRequestException {
         return switch (parser.currentToken()) {
             case START_OBJECT -> {
                 Map<String, @Nullable Object> fields = new LinkedHashMap<>();
                 for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
                     if (fields.containsKey(name)) {
-                        throw Mistake.repeated(name);
+                        throw BadRequestException.repeated(name);
                     }
                     parser.nextToken();
                     fields.put(name, value(parser));

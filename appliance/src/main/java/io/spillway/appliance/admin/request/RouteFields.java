@@ -43,7 +43,7 @@ final class RouteFields {
     }
 
     /** Returns the names that the route ignores. */
-    List<String> check(HttpParameters parameters, byte[] json) throws Mistake {
+    List<String> check(HttpParameters parameters, byte[] json) throws BadRequestException {
         List<String> ignored = new ArrayList<>();
         for (String name : parameters.names()) {
             Argument<?> type = query.get(name);
@@ -61,13 +61,13 @@ final class RouteFields {
         return ignored;
     }
 
-    private void checkParameter(String name, List<String> values, Argument<?> type) throws Mistake {
+    private void checkParameter(String name, List<String> values, Argument<?> type) throws BadRequestException {
         requireNotEmpty(name, values, Set.of());
         if (Collection.class.isAssignableFrom(type.getType())) {
             return;
         }
         if (Set.copyOf(values).size() > 1) {
-            throw Mistake.repeated(name);
+            throw BadRequestException.repeated(name);
         }
         for (String value : values) {
             // Micronaut reads a query as a form: empty is absent, and a checkbox is on or off.
@@ -77,7 +77,7 @@ final class RouteFields {
         }
     }
 
-    private void checkBody(Map<?, ?> fields, List<String> ignored) throws Mistake {
+    private void checkBody(Map<?, ?> fields, List<String> ignored) throws BadRequestException {
         for (Map.Entry<?, ?> field : fields.entrySet()) {
             String name = String.valueOf(field.getKey());
             Argument<?> type = body.get(name);
@@ -88,38 +88,38 @@ final class RouteFields {
                 FieldTypes.check(name, field.getValue(), type);
             } else if (rules.selectsAll(fields)) {
                 // Beside a value, null is how generated clients leave a field out.
-                throw new Mistake(name, "is null, which would select everything; give it a value, or leave it out");
+                throw new BadRequestException(name, "is null, which would select everything; give it a value, or leave it out");
             }
         }
     }
 
-    private void requireNotEmpty(String name, Object value, Set<?> given) throws Mistake {
+    private void requireNotEmpty(String name, Object value, Set<?> given) throws BadRequestException {
         if ((value.equals("") || value instanceof List<?> list && list.contains(""))
                 && !rules.mayBeEmpty(name, given)) {
-            throw new Mistake(name, "is empty; give it a value, or leave it out");
+            throw new BadRequestException(name, "is empty; give it a value, or leave it out");
         }
     }
 
-    private String unknown(String name, Set<String> known, Set<String> elsewhere, String place) throws Mistake {
-        String problem = "unknown field \"" + Mistake.printable(name) + "\"; ";
+    private String unknown(String name, Set<String> known, Set<String> elsewhere, String place) throws BadRequestException {
+        String problem = "unknown field \"" + BadRequestException.printable(name) + "\"; ";
         Optional<String> meant = elsewhere.contains(name) ? Optional.empty() : nearMiss(name, known);
         if (meant.isPresent()) {
-            throw new Mistake(problem + "did you mean \"" + meant.get() + "\"?");
+            throw new BadRequestException(problem + "did you mean \"" + meant.get() + "\"?");
         }
         Optional<String> misplaced = nearMiss(name, elsewhere);
         if (misplaced.isPresent()) {
-            throw new Mistake(misplaced.get(), "belongs in the " + place);
+            throw new BadRequestException(misplaced.get(), "belongs in the " + place);
         }
         if (rules.isStrict()) {
-            throw new Mistake(
+            throw new BadRequestException(
                     problem + (known.isEmpty() ? "this route takes none" : "known here: " + String.join(", ", known)));
         }
-        return Mistake.printable(name);
+        return BadRequestException.printable(name);
     }
 
     /** Two edits make another word of a short one, so most letters must be there too: "nmae" is near "name", and "note" is not. */
     private static Optional<String> nearMiss(String name, Set<String> known) {
-        String plain = Mistake.printable(name).toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
+        String plain = BadRequestException.printable(name).toLowerCase(Locale.ROOT).replaceAll("[-_ ]", "");
         return Suggestion.nearest(plain, known).filter(near -> near.toLowerCase(Locale.ROOT).chars()
                 .filter(letter -> plain.indexOf(letter) < 0).count() <= near.length() / 3);
     }

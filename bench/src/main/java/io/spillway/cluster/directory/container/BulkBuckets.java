@@ -17,7 +17,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.directory.group.WorkIndex;
-import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Gives a stopped appliance many empty buckets, as copies of one. Creating them over S3 would take an hour of syncs. */
@@ -28,7 +28,7 @@ public final class BulkBuckets {
         Path template = BulkCommit.find(data, empty);
         Path directory = data.resolve("directory");
         RandomGenerator random = new SplittableRandom(1);
-        try (NamespaceRefit root = NamespaceRefit.open(directory.resolve("directory.db"));
+        try (NamespaceRestore root = NamespaceRestore.open(directory.resolve("directory.db"));
                 WorkIndex index = WorkIndex.open(directory.resolve("group.db"), false)) {
             for (ContainerName name : names) {
                 byte[] id = new byte[32];

@@ -28,7 +28,7 @@ import io.spillway.cluster.directory.sqlite.Database;
  * kept, and for another move.
  */
 public final class BulkCommit {
-    private static final int AT_ONCE = 50_000;
+    private static final int TRANSACTION_SIZE = 50_000;
 
     private BulkCommit() {}
 
@@ -46,7 +46,7 @@ public final class BulkCommit {
             Header header = Header.load(database);
             while (operations.hasNext()) {
                 database.transaction(() -> {
-                    for (int i = 0; i < AT_ONCE && operations.hasNext(); i++) {
+                    for (int i = 0; i < TRANSACTION_SIZE && operations.hasNext(); i++) {
                         apply(database, header, operations.next());
                     }
                     header.counted = header.lastChange;
@@ -71,9 +71,9 @@ public final class BulkCommit {
     }
 
     /** Returns the first open intent of a closed container file. */
-    public static Intent waiting(Path file) {
+    public static Intent firstOpenIntent(Path file) {
         try (Database database = Database.open(file, ContainerSchema.FORMAT)) {
-            return IntentTable.open(database, null, 1).getFirst();
+            return IntentTable.listOpen(database, null, 1).getFirst();
         }
     }
 
@@ -83,7 +83,7 @@ public final class BulkCommit {
             case CommitObject commit -> commit(database, header, commit);
             case PlanIntents plans -> plan(new Transaction(database, header, header.time), plans);
             case TieringCommand.CountReads reads ->
-                ReadTable.count(new Transaction(database, header, header.time), reads);
+                ReadTable.countReads(new Transaction(database, header, header.time), reads);
             default -> throw new IllegalArgumentException("not to be written in bulk: " + operation);
         }
     }
@@ -107,8 +107,8 @@ public final class BulkCommit {
             WriteTable.commit(tx, write, files);
         }
         if (header.versioning != Versioning.OFF) {
-            FormerTable.makeWay(tx, commit.head().key(),
-                    VersionTable.narrow(database, commit.head().key(), null), commit.graces());
+            NoncurrentTable.supersede(tx, commit.head().key(),
+                    VersionTable.findRow(database, commit.head().key(), null), commit.graces());
         }
         List<byte[]> blocks = commit.metachunks().stream().map(each -> each.blocks().bytes()).toList();
         var _ = VersionTable.insert(tx, version, commit.head(), ObjectCommands.digest(blocks), blocks.size(),

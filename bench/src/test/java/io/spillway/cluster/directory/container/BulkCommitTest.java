@@ -86,7 +86,7 @@ class BulkCommitTest {
     private static List<String> rows(Path file, String... more) {
         try (Database database = Database.open(file, ContainerSchema.FORMAT)) {
             database.requireIntegrity();
-            database.requireRows(Set.of("container"));
+            database.verifyAllRows(Set.of("container"));
             List<String> rows = new ArrayList<>();
             List<String> tables = new ArrayList<>(
                     List.of("version", "metachunk", "write", "follower", "change", "attributes"));
@@ -149,6 +149,6 @@ class BulkCommitTest {
 
         assertThat(rows(bulk, "former", "intent")).hasSize(10 + 90 + 100 + 100 + 1 + 1)
                 .isEqualTo(rows(single, "former", "intent"));
-        assertThat(BulkCommit.waiting(bulk).id()).isEqualTo(new IntentId("a".repeat(32)));
+        assertThat(BulkCommit.firstOpenIntent(bulk).id()).isEqualTo(new IntentId("a".repeat(32)));
     }
 }

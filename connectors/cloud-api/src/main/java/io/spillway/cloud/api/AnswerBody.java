@@ -10,20 +10,20 @@ import io.spillway.cloud.api.CloudReader.CloudContent;
 public final class AnswerBody {
     private static final int BUFFER_BYTES = 64 * 1024;
 
-    private final String doing;
+    private final String operation;
     private final InputStream in;
     private final long length;
-    private long left;
+    private long remaining;
 
     /**
-     * @param doing the operation, for error messages
+     * @param operation the operation, for error messages
      * @param length the response's content length in bytes
      */
-    public AnswerBody(String doing, InputStream in, long length) {
-        this.doing = doing;
+    public AnswerBody(String operation, InputStream in, long length) {
+        this.operation = operation;
         this.in = in;
         this.length = length;
-        this.left = length;
+        this.remaining = length;
     }
 
     /** Returns the response's content length in bytes. */
@@ -33,7 +33,7 @@ public final class AnswerBody {
 
     /** Returns the number of unread bytes. */
     public long left() {
-        return left;
+        return remaining;
     }
 
     /**
@@ -43,15 +43,15 @@ public final class AnswerBody {
      * @throws CloudException.Corrupt if the stream ends before its length
      */
     public int read(ByteBuffer target) throws IOException, CloudException {
-        if (left == 0) {
+        if (remaining == 0) {
             return -1;
         }
-        int wanted = (int) Math.min(target.remaining(), left);
-        int read = target.hasArray() ? readInto(target, wanted) : readThrough(target, wanted);
+        int wanted = (int) Math.min(target.remaining(), remaining);
+        int read = target.hasArray() ? readInto(target, wanted) : readViaBuffer(target, wanted);
         if (read <= 0) {
-            throw new CloudException.Corrupt(doing + ": the answer ended " + left + " bytes before its length");
+            throw new CloudException.Corrupt(operation + ": the answer ended " + remaining + " bytes before its length");
         }
-        left -= read;
+        remaining -= read;
         return read;
     }
 
@@ -61,7 +61,7 @@ public final class AnswerBody {
         return read;
     }
 
-    private int readThrough(ByteBuffer target, int wanted) throws IOException {
+    private int readViaBuffer(ByteBuffer target, int wanted) throws IOException {
         byte[] buffer = new byte[Math.min(BUFFER_BYTES, wanted)];
         int read = in.read(buffer, 0, buffer.length);
         target.put(buffer, 0, Math.max(0, read));

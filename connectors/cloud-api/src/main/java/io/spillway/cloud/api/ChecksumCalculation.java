@@ -12,13 +12,13 @@ public final class ChecksumCalculation {
     /** Computes the source's checksum with the algorithm and part size of the one that a target reported. */
     public static Checksum like(Checksum answered, CloudSource source) throws IOException {
         String hex = switch (answered.coverage()) {
-            case Checksum.Coverage.Whole _ -> whole(answered.algorithm(), source);
-            case Checksum.Coverage.Parts parts -> ofParts(answered.algorithm(), source, parts.partBytes());
+            case Checksum.Coverage.Whole _ -> wholeChecksum(answered.algorithm(), source);
+            case Checksum.Coverage.Parts parts -> compositeChecksum(answered.algorithm(), source, parts.partBytes());
         };
         return new Checksum(answered.algorithm(), answered.coverage(), hex);
     }
 
-    private static String whole(Checksum.Algorithm algorithm, CloudSource source) throws IOException {
+    private static String wholeChecksum(Checksum.Algorithm algorithm, CloudSource source) throws IOException {
         RunningChecksum running = RunningChecksum.of(algorithm);
         try (InputStream in = source.open(0)) {
             feed(in, source.length(), running);
@@ -26,7 +26,7 @@ public final class ChecksumCalculation {
         return running.hex();
     }
 
-    private static String ofParts(Checksum.Algorithm algorithm, CloudSource source, long partBytes)
+    private static String compositeChecksum(Checksum.Algorithm algorithm, CloudSource source, long partBytes)
             throws IOException {
         RunningChecksum ofDigests = RunningChecksum.of(algorithm);
         try (InputStream in = source.open(0)) {

@@ -28,7 +28,7 @@ public final class LastByte {
         }
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             try (CloudContent end = store.open(object, ReadRange.of(length - 1, 1))) {
-                if (arrives(end)) {
+                if (canReadByte(end)) {
                     return;
                 }
             } catch (CloudException.Archived _) {
@@ -39,7 +39,7 @@ public final class LastByte {
                 + "\", but answered " + ATTEMPTS + " reads of the last byte without it");
     }
 
-    private static boolean arrives(CloudContent end) throws CloudException {
+    private static boolean canReadByte(CloudContent end) throws CloudException {
         try {
             return end.fill(ByteBuffer.allocate(1));
         } catch (CloudException.Unavailable _) {

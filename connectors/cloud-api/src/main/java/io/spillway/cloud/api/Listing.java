@@ -13,7 +13,7 @@ import io.spillway.cloud.api.UploadJournal.UploadId;
  * @param next where the next page begins; empty on the last
  */
 public record Listing(List<Item> items, Optional<ListCursor> next) {
-    private static final int MOST = 1000;
+    private static final int MAX_PAGE_SIZE = 1000;
 
     public Listing {
         items = List.copyOf(items);
@@ -21,8 +21,8 @@ public record Listing(List<Item> items, Optional<ListCursor> next) {
 
     /** Refuses a page size that {@link CloudReader#list} does not allow. */
     public static void requireLimit(int limit) {
-        if (limit < 1 || limit > MOST) {
-            throw new IllegalArgumentException("a page of " + limit + " items; 1 to " + MOST + " are allowed");
+        if (limit < 1 || limit > MAX_PAGE_SIZE) {
+            throw new IllegalArgumentException("a page of " + limit + " items; 1 to " + MAX_PAGE_SIZE + " are allowed");
         }
     }
 

@@ -28,16 +28,16 @@ public final class PacedCloudStore extends ForwardingCloudStore {
     /**
      * Concurrent large uploads each get at least this many bytes per second, because targets time out slow requests.
      */
-    private static final int LARGE_BYTES = 1 << 20;
+    private static final int LARGE_UPLOAD_BYTES = 1 << 20;
     /** Below this request rate, parallel range reads are slower than a single connection. */
-    private static final int CALLS_FOR_RANGES = 16;
+    private static final int MIN_CALL_RATE_FOR_RANGES = 16;
 
     private final Supplier<Pace> pace;
     private final Meter meter;
     private final RateLimiter bytes;
     private final RateLimiter calls;
-    private final LargeBodies large = new LargeBodies();
-    private final AtomicLong heldNanos = new AtomicLong();
+    private final LargeUploadLimiter large = new LargeUploadLimiter();
+    private final AtomicLong throttledNanos = new AtomicLong();
 
     /** A rate limit in bytes and calls per second; {@link Double#POSITIVE_INFINITY} is unlimited. */
     public record Pace(double bytes, double calls) {
@@ -72,107 +72,107 @@ public final class PacedCloudStore extends ForwardingCloudStore {
      */
     @Override
     public Optional<Line> line() {
-        return super.line().filter(_ -> pace.get().calls() >= CALLS_FOR_RANGES);
+        return super.line().filter(_ -> pace.get().calls() >= MIN_CALL_RATE_FOR_RANGES);
     }
 
     /** Returns the total time for which calls have been throttled. */
     public Duration held() {
-        return Duration.ofNanos(heldNanos.get());
+        return Duration.ofNanos(throttledNanos.get());
     }
 
     private void await(RateLimiter limiter, int amount, double perSecond) {
         if (Double.isFinite(perSecond)) {
-            heldNanos.addAndGet(limiter.await(limiter.reserve(amount), () -> false));
+            throttledNanos.addAndGet(limiter.await(limiter.reserve(amount), () -> false));
         }
     }
 
     /** Limits concurrent large uploads, so that each gets enough bandwidth. */
-    private final class LargeBodies {
-        private static final long LOOK_MILLIS = 1000;
-        private int under;
+    private final class LargeUploadLimiter {
+        private static final long POLL_MILLIS = 1000;
+        private int active;
 
         synchronized void begin() {
             // An interrupted call stops waiting, so that it can end promptly.
-            while (under >= Math.max(1, pace.get().bytes() / LARGE_BYTES) && !Thread.currentThread().isInterrupted()) {
+            while (active >= Math.max(1, pace.get().bytes() / LARGE_UPLOAD_BYTES) && !Thread.currentThread().isInterrupted()) {
                 try (var _ = Work.waitFor(Wait.QUEUE)) {
-                    wait(LOOK_MILLIS);
+                    wait(POLL_MILLIS);
                 } catch (InterruptedException _) {
                     Thread.currentThread().interrupt();
                 }
             }
-            under++;
+            active++;
         }
 
         synchronized void end() {
-            under--;
+            active--;
             notifyAll();
         }
     }
 
-    private void turn() {
+    private void throttleCall() {
         meter.used(0, 1);
         await(calls, 1, pace.get().calls());
     }
 
-    private void went(int count) {
+    private void throttleBytes(int count) {
         meter.used(count, 0);
         await(bytes, count, pace.get().bytes());
     }
 
     @Override
     public TargetCapabilities capabilities() throws CloudException {
-        turn();
+        throttleCall();
         return super.capabilities();
     }
 
     @Override
     public List<TargetFinding> inspect() throws CloudException {
-        turn();
+        throttleCall();
         return super.inspect();
     }
 
     @Override
     public boolean retain(ExactRef ref, Instant until) throws CloudException {
-        turn();
+        throttleCall();
         return super.retain(ref, until);
     }
 
     @Override
     public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
-        turn();
+        throttleCall();
         return new PacedContent(super.open(ref, range));
     }
 
     @Override
     public StoredObject stat(CloudRef ref) throws CloudException {
-        turn();
+        throttleCall();
         return super.stat(ref);
     }
 
     @Override
     public StoredObject recorded(CloudRef ref) throws CloudException {
-        turn();
+        throttleCall();
         return super.recorded(ref);
     }
 
     @Override
     public Listing list(String prefix, Listing.ListCursor after, int limit) throws CloudException {
-        turn();
+        throttleCall();
         return super.list(prefix, after, limit);
     }
 
     @Override
     public UploadListing uploads(String prefix, Listing.ListCursor after, int limit) throws CloudException {
-        turn();
+        throttleCall();
         return super.uploads(prefix, after, limit);
     }
 
     @Override
     public StoredObject put(CloudKey key, CloudSource source, PutCondition condition, UploadJournal journal)
             throws CloudException, IOException {
-        turn();
+        throttleCall();
         PacedSource paced = new PacedSource(source);
-        if (source.length() < LARGE_BYTES) {
+        if (source.length() < LARGE_UPLOAD_BYTES) {
             return super.put(key, paced, condition, journal);
         }
         large.begin();
@@ -185,25 +185,25 @@ public final class PacedCloudStore extends ForwardingCloudStore {
 
     @Override
     public List<Removal> delete(List<CloudRef.ExactRef> refs) throws CloudException {
-        turn();
+        throttleCall();
         return super.delete(refs);
     }
 
     @Override
     public void cancel(UploadJournal.UploadId upload) throws CloudException {
-        turn();
+        throttleCall();
         super.cancel(upload);
     }
 
     @Override
     public Readable readable(CloudRef.ExactRef ref) throws CloudException {
-        turn();
+        throttleCall();
         return super.readable(ref);
     }
 
     @Override
     public void restore(CloudRef.ExactRef ref, int days, Speed speed) throws CloudException {
-        turn();
+        throttleCall();
         super.restore(ref, days, speed);
     }
 
@@ -229,7 +229,7 @@ public final class PacedCloudStore extends ForwardingCloudStore {
                         return -1;
                     }
                     if (read > 0) {
-                        went(read);
+                        throttleBytes(read);
                     }
                     return read;
                 }
@@ -256,7 +256,7 @@ public final class PacedCloudStore extends ForwardingCloudStore {
             try {
                 int read = content.read(target);
                 if (read > 0) {
-                    went(read);
+                    throttleBytes(read);
                 }
                 return read;
             } finally {

@@ -22,15 +22,15 @@ public final class ProgressCloudStore extends ForwardingCloudStore {
         this.target = store.identity().isFolder() ? Wait.FOLDER : Wait.LINE;
     }
 
-    private <T> T awaited(CallTimeout.Call<T, CloudException> call) throws CloudException {
+    private <T> T callReportingWait(CallTimeout.Call<T, CloudException> call) throws CloudException {
         try (var _ = Work.waitFor(target)) {
-            return call.make();
+            return call.invoke();
         }
     }
 
     @Override
     public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
-        CloudContent content = awaited(() -> super.open(ref, range));
+        CloudContent content = callReportingWait(() -> super.open(ref, range));
         return new CloudContent() {
             @Override
             public long length() {
@@ -39,8 +39,8 @@ public final class ProgressCloudStore extends ForwardingCloudStore {
 
             @Override
             public int read(ByteBuffer into) throws CloudException {
-                int read = awaited(() -> content.read(into));
-                Work.moved(Work.Point.DOWNLOAD, read);
+                int read = callReportingWait(() -> content.read(into));
+                Work.recordBytes(Work.Point.DOWNLOAD, read);
                 return read;
             }
 
@@ -54,23 +54,23 @@ public final class ProgressCloudStore extends ForwardingCloudStore {
     @Override
     public StoredObject put(CloudKey key, CloudSource source, PutCondition condition, UploadJournal journal)
             throws CloudException, IOException {
-        Work.uploading(source.length());
+        Work.announceUpload(source.length());
         try (var _ = Work.waitFor(target)) {
             return super.put(key, new ForwardingSource(source) {
                 @Override
                 public InputStream open(long offset) throws IOException {
-                    return local(super.open(offset), _ -> {});
+                    return reportingDiskReads(super.open(offset), _ -> {});
                 }
 
                 @Override
                 public InputStream openToSend(long offset) throws IOException {
-                    return local(super.openToSend(offset), read -> Work.moved(Work.Point.UPLOAD, read));
+                    return reportingDiskReads(super.openToSend(offset), read -> Work.recordBytes(Work.Point.UPLOAD, read));
                 }
             }, condition, journal);
         }
     }
 
-    private static InputStream local(InputStream source, IntConsumer counter) {
+    private static InputStream reportingDiskReads(InputStream source, IntConsumer counter) {
         return new FilterInputStream(source) {
             @Override
             public int read(byte[] into, int at, int room) throws IOException {
@@ -85,26 +85,26 @@ public final class ProgressCloudStore extends ForwardingCloudStore {
 
     @Override
     public StoredObject stat(CloudRef ref) throws CloudException {
-        return awaited(() -> super.stat(ref));
+        return callReportingWait(() -> super.stat(ref));
     }
 
     @Override
     public StoredObject recorded(CloudRef ref) throws CloudException {
-        return awaited(() -> super.recorded(ref));
+        return callReportingWait(() -> super.recorded(ref));
     }
 
     @Override
     public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
-        return awaited(() -> super.list(prefix, after, limit));
+        return callReportingWait(() -> super.list(prefix, after, limit));
     }
 
     @Override
     public UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
-        return awaited(() -> super.uploads(prefix, after, limit));
+        return callReportingWait(() -> super.uploads(prefix, after, limit));
     }
 
     @Override
     public List<Removal> delete(List<ExactRef> refs) throws CloudException {
-        return awaited(() -> super.delete(refs));
+        return callReportingWait(() -> super.delete(refs));
     }
 }

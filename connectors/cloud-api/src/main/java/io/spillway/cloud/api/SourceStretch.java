@@ -43,16 +43,16 @@ public final class SourceStretch {
      * @throws CorruptSourceException while reading, if the source differs from its declared length
      */
     public InputStream open() throws IOException {
-        return opened(source::openToSend);
+        return openRange(source::openToSend);
     }
 
-    private interface Opening {
+    private interface StreamOpener {
         InputStream open(long offset) throws IOException;
     }
 
-    private InputStream opened(Opening opening) throws IOException {
+    private InputStream openRange(StreamOpener opening) throws IOException {
         try {
-            return new Stretch(opening.open(from));
+            return new RangeInput(opening.open(from));
         } catch (IOException e) {
             failure.set(e);
             throw e;
@@ -70,7 +70,7 @@ public final class SourceStretch {
     /** Reads the stretch into checksums. */
     public void feed(RunningChecksum... checksums) throws IOException {
         byte[] buffer = new byte[BUFFER_BYTES];
-        try (InputStream in = opened(source::open)) {
+        try (InputStream in = openRange(source::open)) {
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
                 for (RunningChecksum checksum : checksums) {
                     checksum.update(buffer, 0, read);
@@ -79,11 +79,11 @@ public final class SourceStretch {
         }
     }
 
-    private final class Stretch extends BulkInput {
+    private final class RangeInput extends BulkInput {
         private final InputStream in;
         private long left = length;
 
-        private Stretch(InputStream in) {
+        private RangeInput(InputStream in) {
             this.in = in;
         }
 

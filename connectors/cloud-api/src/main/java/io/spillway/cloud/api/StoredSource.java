@@ -10,7 +10,7 @@ import io.spillway.line.BulkInput;
 import io.spillway.line.Download;
 import io.spillway.line.ParallelRead;
 import io.spillway.line.TransferMemory;
-import io.spillway.line.Window;
+import io.spillway.line.ReadAheadWindow;
 
 /**
  * Reads a stored object as a source, to copy or checksum it. A {@link CloudException} is wrapped in an
@@ -40,7 +40,7 @@ public record StoredSource(CloudReader target, CloudRef object, long length, Str
                 throw new IOException(e.getMessage(), e);
             }
         };
-        return length > Window.MAX_RANGE && target.line().isPresent() && object.generation() instanceof Generation.Exact
+        return length > ReadAheadWindow.MAX_RANGE && target.line().isPresent() && object.generation() instanceof Generation.Exact
                 ? new ParallelRead(target.line().get().downloads(), TransferMemory.NODE, ranges, offset, length)
                 : ranges.open(offset, length);
     }

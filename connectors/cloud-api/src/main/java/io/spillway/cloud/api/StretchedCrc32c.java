@@ -19,13 +19,13 @@ public final class StretchedCrc32c {
     private static final long UNKNOWN = -1;
 
     private final long length;
-    private final AtomicLongArray stretches;
+    private final AtomicLongArray blockChecksums;
 
     public StretchedCrc32c(long length) {
         this.length = length;
-        this.stretches = new AtomicLongArray(Math.toIntExact((length + STRETCH - 1) / STRETCH));
-        for (int i = 0; i < stretches.length(); i++) {
-            stretches.set(i, UNKNOWN);
+        this.blockChecksums = new AtomicLongArray(Math.toIntExact((length + STRETCH - 1) / STRETCH));
+        for (int i = 0; i < blockChecksums.length(); i++) {
+            blockChecksums.set(i, UNKNOWN);
         }
     }
 
@@ -34,25 +34,25 @@ public final class StretchedCrc32c {
         private RunningChecksum running = RunningChecksum.of(Checksum.Algorithm.CRC32C);
         private long at;
         /** The offset of the current block. Earlier bytes belong to a partly read block and are skipped. */
-        private long begin;
+        private long blockStart;
 
         private Reading(long offset) {
             this.at = offset;
-            this.begin = (offset + STRETCH - 1) / STRETCH * STRETCH;
+            this.blockStart = (offset + STRETCH - 1) / STRETCH * STRETCH;
         }
 
         public void update(byte[] bytes, int from, int count) {
-            int next = from + (int) Math.min(count, Math.max(0, begin - at));
+            int next = from + (int) Math.min(count, Math.max(0, blockStart - at));
             at += next - from;
             while (next < from + count) {
-                int some = (int) Math.min(from + count - next, begin + STRETCH - at);
+                int some = (int) Math.min(from + count - next, blockStart + STRETCH - at);
                 running.update(bytes, next, some);
                 at += some;
                 next += some;
-                if (at == begin + STRETCH || at == length) {
-                    stretches.set((int) (begin / STRETCH), Integer.toUnsignedLong(value(running)));
+                if (at == blockStart + STRETCH || at == length) {
+                    blockChecksums.set((int) (blockStart / STRETCH), Integer.toUnsignedLong(value(running)));
                     running = RunningChecksum.of(Checksum.Algorithm.CRC32C);
-                    begin = at;
+                    blockStart = at;
                 }
             }
         }
@@ -74,7 +74,7 @@ public final class StretchedCrc32c {
         }
         int crc = 0;
         for (long at = from; at < from + count; at += STRETCH) {
-            long stretch = stretches.get((int) (at / STRETCH));
+            long stretch = blockChecksums.get((int) (at / STRETCH));
             if (stretch == UNKNOWN) {
                 return Optional.empty();
             }

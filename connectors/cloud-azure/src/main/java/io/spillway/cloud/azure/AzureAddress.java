@@ -20,7 +20,7 @@ record AzureAddress(URI endpoint, Optional<String> container) {
 
     /** @param what names the URL's source in messages, which never repeat it: it may hold a SAS */
     static AzureAddress parse(String url, String what) throws InvalidTargetException {
-        URI uri = plain(url).orElseThrow(() -> new InvalidTargetException(what
+        URI uri = parsePlainUrl(url).orElseThrow(() -> new InvalidTargetException(what
                 + " is not the address of a blob service; write https://ACCOUNT.blob.core.windows.net, and put secrets into the file of --credentials").forOption("credentials"));
         if (uri.getHost().matches(".*\\.(dfs|file|queue|table|web)\\.core\\.windows\\.net")) {
             throw new InvalidTargetException(
@@ -40,7 +40,7 @@ record AzureAddress(URI endpoint, Optional<String> container) {
     }
 
     /** Parses an HTTP or HTTPS URL without login and query, and returns empty for anything else. */
-    static Optional<URI> plain(String url) {
+    static Optional<URI> parsePlainUrl(String url) {
         try {
             return Optional.of(URI.create(TargetSettings.endpoint(url)))
                     .filter(_ -> url.matches("(?i)https?://[^?#@;&]+"));

@@ -25,15 +25,15 @@ final class AzureAuthentication {
         return http -> switch (login) {
             case AzureLogin.AccountKey(String account, String key) ->
                 new StorageSharedKeyCredentialPolicy(new StorageSharedKeyCredential(account, key));
-            case AzureLogin.Sas sas -> before(request -> sign(request, sas, clock));
+            case AzureLogin.Sas sas -> beforeEachRequest(request -> sign(request, sas, clock));
             case AzureLogin.ServicePrincipal principal -> EntraTokens.policy(principal, http);
             case AzureLogin.ManagedIdentity identity -> EntraTokens.policy(identity, http);
-            case AzureLogin.Missing(String reason) -> before(_ -> deny(reason));
+            case AzureLogin.Missing(String reason) -> beforeEachRequest(_ -> deny(reason));
         };
     }
 
     private static void sign(HttpRequest request, AzureLogin.Sas sas, InstantSource clock) {
-        sas.expired(clock.instant()).ifPresent(AzureAuthentication::deny);
+        sas.expiryError(clock.instant()).ifPresent(AzureAuthentication::deny);
         request.setUrl(signed(request.getUrl().toString(), sas));
         String source = request.getHeaders().getValue(COPY_SOURCE);
         if (source != null) {
@@ -50,7 +50,7 @@ final class AzureAuthentication {
         throw new IllegalStateException(new CloudException.AccessDenied(reason));
     }
 
-    private static HttpPipelinePolicy before(Consumer<HttpRequest> step) {
+    private static HttpPipelinePolicy beforeEachRequest(Consumer<HttpRequest> step) {
         return new HttpPipelineSyncPolicy() {
             @Override
             protected void beforeSendingRequest(HttpPipelineCallContext context) {

@@ -17,11 +17,11 @@ import io.spillway.cloud.azure.AzureExceptions.Effect;
 /**
  * A blob, or a previous version of one, as the service has described it.
  *
- * @param seen the service's clock at that moment
+ * @param serverTime the service's clock at that moment
  */
-record AzureBlob(CloudKey key, BlobClientBase client, BlobProperties properties, Instant seen) {
+record AzureBlob(CloudKey key, BlobClientBase client, BlobProperties properties, Instant serverTime) {
     static AzureBlob read(AzureContainer container, CloudKey key, BlobClientBase client) throws CloudException {
-        return AzureExceptions.call(container.doing("describing", key), Effect.NONE, () -> {
+        return AzureExceptions.call(container.describeOperation("describing", key), Effect.NONE, () -> {
             var answer = client.getPropertiesWithResponse(null, null, Context.NONE);
             return new AzureBlob(key, client, answer.getValue(),
                     DateTimeFormatter.RFC_1123_DATE_TIME.parse(answer.getHeaders().getValue(HttpHeaderName.DATE),
@@ -52,6 +52,6 @@ record AzureBlob(CloudKey key, BlobClientBase client, BlobProperties properties,
     }
 
     boolean isLocked() {
-        return lockedUntil().filter(seen::isBefore).isPresent();
+        return lockedUntil().filter(serverTime::isBefore).isPresent();
     }
 }

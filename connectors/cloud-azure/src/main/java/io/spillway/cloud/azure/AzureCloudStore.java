@@ -40,7 +40,7 @@ import io.spillway.line.Line;
 /** A container of Azure Blob Storage as a target. */
 final class AzureCloudStore implements CloudStore {
     /** Azure's limit of 50,000 blocks of 4,000 MiB, rounded down. */
-    private static final long MAX_BLOB = 190L << 40;
+    private static final long MAX_BLOB_BYTES = 190L << 40;
 
     private final AzureTarget target;
     private final Function<CloudKey, AzureTier> tiers;
@@ -95,14 +95,14 @@ final class AzureCloudStore implements CloudStore {
                         TargetCapabilities.StatEvidence.STORED),
                 new TargetCapabilities.Parts(MULTIPART_THRESHOLD, PART_SIZE, 1, AzurePuts.MAX_BLOCKS,
                         TargetCapabilities.Unfinished.EXPIRING),
-                MAX_BLOB, TargetCapabilities.Archives.RESTORED_FIRST,
+                MAX_BLOB_BYTES, TargetCapabilities.Archives.RESTORED_FIRST,
                 TargetCapabilities.Locks.OUTLIVE_THEIR_KEY);
     }
 
     @Override
     public List<TargetFinding> inspect() throws CloudException {
         List<TargetFinding> findings = new ArrayList<>();
-        Optional<AzureContainer.Account> account = permitted(container::account);
+        Optional<AzureContainer.Account> account = callIfPermitted(container::account);
         if (account.isEmpty()) {
             findings.add(new TargetFinding(TargetFinding.Severity.NOTE,
                     "the credentials may not check the account's redundancy, or that it has no hierarchical namespace",
@@ -112,7 +112,7 @@ final class AzureCloudStore implements CloudStore {
                     "the account has a hierarchical namespace (Data Lake Storage), which lists in another order",
                     "use an account without one"));
         }
-        if (permitted(container.client()::getProperties)
+        if (callIfPermitted(container.client()::getProperties)
                 .filter(found -> !locksVersions(found) && (found.hasImmutabilityPolicy() || found.hasLegalHold()))
                 .isPresent()) {
             findings.add(new TargetFinding(TargetFinding.Severity.DANGER,
@@ -127,11 +127,11 @@ final class AzureCloudStore implements CloudStore {
 
     /** Returns the account's SKU; empty if the credentials may not read it. */
     Optional<String> sku() throws CloudException {
-        return permitted(container::account).flatMap(AzureContainer.Account::sku);
+        return callIfPermitted(container::account).flatMap(AzureContainer.Account::sku);
     }
 
     /** A container's SAS may not read the container's properties. */
-    private <T> Optional<T> permitted(Supplier<T> request) throws CloudException {
+    private <T> Optional<T> callIfPermitted(Supplier<T> request) throws CloudException {
         try {
             return Optional
                     .of(AzureExceptions.call("inspecting container " + target.container(), Effect.NONE, request));
@@ -148,14 +148,14 @@ final class AzureCloudStore implements CloudStore {
 
     @Override
     public ObjectLockSupport objectLock() throws CloudException {
-        return permitted(container.client()::getProperties)
+        return callIfPermitted(container.client()::getProperties)
                 .map(found -> locksVersions(found) ? ObjectLockSupport.AVAILABLE : ObjectLockSupport.NOT_ENABLED)
                 .orElse(ObjectLockSupport.NOT_PERMITTED);
     }
 
     @Override
     public boolean retain(ExactRef ref, Instant until) throws CloudException {
-        String doing = container.doing("locking", ref.key());
+        String doing = container.describeOperation("locking", ref.key());
         AzureBlob blob;
         try {
             blob = reads.find(ref.ref());
@@ -234,7 +234,7 @@ final class AzureCloudStore implements CloudStore {
         if (refs.size() > MAX_DELETES) {
             throw new IllegalArgumentException(refs.size() + " removals in one call; " + MAX_DELETES + " at most");
         }
-        List<Optional<CloudException>> failures = AzureRemovals.each(refs, ref -> {
+        List<Optional<CloudException>> failures = AzureRemovals.forEachConcurrently(refs, ref -> {
             removals.delete(ref);
             if (tiers.apply(ref.key()) == AzureTier.ARCHIVE) {
                 restores.discard(ref);

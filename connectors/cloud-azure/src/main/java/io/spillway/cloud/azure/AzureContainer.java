@@ -64,14 +64,14 @@ final class AzureContainer {
     }
 
     BlobClient blob(CloudKey key) throws CloudException {
-        if (!AzureTarget.holds(prefix() + key)) {
-            throw new CloudException.Refused(doing("naming", key),
+        if (!AzureTarget.isValidBlobName(prefix() + key)) {
+            throw new CloudException.Refused(describeOperation("naming", key),
                     "Azure takes at most 254 segments, and none that ends with a dot");
         }
         return client.getBlobClient(prefix() + key);
     }
 
-    String doing(String verb, Object key) {
+    String describeOperation(String verb, Object key) {
         return verb + " \"" + prefix() + key + "\" in container " + target.container();
     }
 

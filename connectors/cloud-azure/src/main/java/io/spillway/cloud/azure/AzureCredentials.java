@@ -120,7 +120,7 @@ final class AzureCredentials {
     }
 
     private AzureLogin principal(AzureAddress address, String secret) throws InvalidTargetException {
-        URI authority = AzureAddress.plain(find(AUTHORITY).orElse(address.authority()))
+        URI authority = AzureAddress.parsePlainUrl(find(AUTHORITY).orElse(address.authority()))
                 .filter(url -> url.getScheme().equals("https"))
                 .orElseThrow(() -> new InvalidTargetException(
                         "the credentials' " + AUTHORITY + " is not valid; write https://HOST"));

@@ -59,10 +59,10 @@ final class AzureHttp implements HttpClient, AutoCloseable {
     /** This request context key indicates that the caller reads and closes a successful response. */
     static final String DOWNLOAD = "spillway.download";
 
-    private static final Duration SILENCE = Duration.ofSeconds(30);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
     /** A list of 50,000 blocks, the longest answer, has 5 MB. */
-    private static final int MAX_ANSWER = 16 << 20;
-    private static final int BUFFER = 64 << 10;
+    private static final int MAX_RESPONSE_BYTES = 16 << 20;
+    private static final int BUFFER_BYTES = 64 << 10;
     private static final String PROXY = "spillway.proxy";
 
     private final Function<URI, Network> network;
@@ -74,14 +74,14 @@ final class AzureHttp implements HttpClient, AutoCloseable {
                 .setTlsSocketStrategy(new DefaultClientTlsStrategy(network.apply(service).tls()))
                 .setMaxConnTotal(Line.CONNECTIONS).setMaxConnPerRoute(Line.CONNECTIONS)
                 .setDefaultConnectionConfig(ConnectionConfig.custom().setConnectTimeout(Timeout.ofSeconds(5))
-                        .setSocketTimeout(Timeout.of(SILENCE)).build());
+                        .setSocketTimeout(Timeout.of(IDLE_TIMEOUT)).build());
         client = HttpClients.custom().setConnectionManager(pool.build()).setRoutePlanner(new DefaultRoutePlanner(null) {
             @Override
             protected @Nullable HttpHost determineProxy(HttpHost target, HttpContext context) {
                 return (HttpHost) context.getAttribute(PROXY);
             }
-        }).setDefaultRequestConfig(RequestConfig.custom().setConnectionRequestTimeout(Timeout.of(SILENCE))
-                .setResponseTimeout(Timeout.of(SILENCE))
+        }).setDefaultRequestConfig(RequestConfig.custom().setConnectionRequestTimeout(Timeout.of(IDLE_TIMEOUT))
+                .setResponseTimeout(Timeout.of(IDLE_TIMEOUT))
                 // Azure's load balancers drop an idle connection in silence after four minutes.
                 .setConnectionKeepAlive(TimeValue.ofMinutes(1)).setProtocolUpgradeEnabled(false).build())
                 .disableAutomaticRetries().disableRedirectHandling().disableContentCompression()
@@ -101,29 +101,29 @@ final class AzureHttp implements HttpClient, AutoCloseable {
         sent.removeHeaders("Content-Length");
         Optional<SourceStretch> upload = context.getData(UPLOAD).map(SourceStretch.class::cast);
         BinaryData body = request.getBodyAsBinaryData();
-        try (var watch = new StallWatch(sent::cancel, SILENCE, Lane.currentSlot().filter(_ -> upload.isPresent()))) {
+        try (var watch = new StallWatch(sent::cancel, IDLE_TIMEOUT, Lane.currentSlot().filter(_ -> upload.isPresent()))) {
             if (upload.isPresent()) {
                 // The source has failed in an earlier attempt.
                 upload.get().rethrow();
                 sent.setEntity(new EntityTemplate(upload.get().length(), null, null,
-                        out -> copy(upload.get(), watch.over(out))));
+                        out -> copy(upload.get(), watch.wrap(out))));
             } else if (body != null) {
                 byte[] bytes = body.toBytes();
-                sent.setEntity(new EntityTemplate(bytes.length, null, null, out -> watch.over(out).write(bytes)));
+                sent.setEntity(new EntityTemplate(bytes.length, null, null, out -> watch.wrap(out).write(bytes)));
             }
             ClassicHttpResponse answer = client.executeOpen(null, sent, route(uri));
             Lane.answered(answer.getCode());
             HttpEntity entity = answer.getEntity();
             InputStream in = entity == null ? InputStream.nullInputStream() : entity.getContent();
             if (answer.getCode() < 300 && context.getData(DOWNLOAD).isPresent()) {
-                return new Answer(request, answer, BinaryData.fromStream(in), sent::cancel);
+                return new ApacheResponse(request, answer, BinaryData.fromStream(in), sent::cancel);
             }
-            byte[] bytes = in.readNBytes(MAX_ANSWER);
+            byte[] bytes = in.readNBytes(MAX_RESPONSE_BYTES);
             if (in.read() >= 0) {
                 throw new IOException("the answer is longer than any of Azure's");
             }
             answer.close();
-            return new Answer(request, answer, BinaryData.fromBytes(bytes), () -> {});
+            return new ApacheResponse(request, answer, BinaryData.fromBytes(bytes), () -> {});
         } catch (IOException | IllegalStateException e) {
             boolean stalled = !sent.cancel();
             throw new UncheckedIOException(stalled
@@ -133,7 +133,7 @@ final class AzureHttp implements HttpClient, AutoCloseable {
     }
 
     private static void copy(SourceStretch source, OutputStream out) throws IOException {
-        byte[] buffer = new byte[BUFFER];
+        byte[] buffer = new byte[BUFFER_BYTES];
         try (InputStream in = source.open()) {
             for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
                 out.write(buffer, 0, read);
@@ -158,13 +158,13 @@ final class AzureHttp implements HttpClient, AutoCloseable {
         client.close(CloseMode.IMMEDIATE);
     }
 
-    private static final class Answer extends HttpResponse {
+    private static final class ApacheResponse extends HttpResponse {
         private final int status;
         private final HttpHeaders headers = new HttpHeaders();
         private final BinaryData body;
         private final Runnable abort;
 
-        Answer(HttpRequest request, ClassicHttpResponse answer, BinaryData body, Runnable abort) {
+        ApacheResponse(HttpRequest request, ClassicHttpResponse answer, BinaryData body, Runnable abort) {
             super(request);
             this.status = answer.getCode();
             this.body = body;

@@ -26,11 +26,11 @@ import io.spillway.cloud.azure.AzureExceptions.Effect;
 
 /** Lists blobs with their previous versions, which an attacker, a mistake or an interrupted delete may have left. */
 record AzureListings(AzureContainer container) {
-    private static final int FEW = 16;
+    private static final int VERSION_PAGE_SIZE = 16;
 
     Listing list(String prefix, ListCursor after, int limit) throws CloudException {
         Listing.requireLimit(limit);
-        return AzureExceptions.call(container.doing("listing", prefix), Effect.NONE, () -> page(prefix, after, limit));
+        return AzureExceptions.call(container.describeOperation("listing", prefix), Effect.NONE, () -> page(prefix, after, limit));
     }
 
     private Listing page(String prefix, ListCursor after, int limit) {
@@ -41,37 +41,37 @@ record AzureListings(AzureContainer container) {
         };
         String below = after instanceof ListCursor.AfterItem last ? last.id() : "";
         List<BlobItem> found = new ArrayList<>();
-        for (BlobItem item : items(prefix, from, limit + FEW)) {
+        for (BlobItem item : items(prefix, from, limit + VERSION_PAGE_SIZE)) {
             // Azure gives a name's oldest version first, so a page needs all of them.
             if (found.size() > limit && !item.getName().equals(found.getLast().getName())) {
                 break;
             }
             int order = name(item).compareTo(from);
-            if ((order > 0 || order == 0 && age(item).compareTo(below) < 0)
+            if ((order > 0 || order == 0 && versionSortKey(item).compareTo(below) < 0)
                     && isOurs(item, prefix)) {
                 found.add(item);
             }
         }
         found.sort(
-                Comparator.comparing(BlobItem::getName).thenComparing(AzureListings::age, Comparator.reverseOrder()));
+                Comparator.comparing(BlobItem::getName).thenComparing(AzureListings::versionSortKey, Comparator.reverseOrder()));
         List<BlobItem> page = found.subList(0, Math.min(limit, found.size()));
-        return new Listing(page.stream().map(this::stored).toList(), found.size() > limit
-                ? Optional.of(new ListCursor.AfterItem(new CloudKey(name(page.getLast())), age(page.getLast())))
+        return new Listing(page.stream().map(this::toListingItem).toList(), found.size() > limit
+                ? Optional.of(new ListCursor.AfterItem(new CloudKey(name(page.getLast())), versionSortKey(page.getLast())))
                 : Optional.empty());
     }
 
     /** Lists a blob's previous versions, which exist only if the account has or had versioning. */
     List<BlobItem> previousVersions(CloudKey key) throws CloudException {
-        return AzureExceptions.call(container.doing("listing the versions of", key), Effect.NONE,
-                () -> items(key.value(), "", FEW).stream().takeWhile(item -> name(item).equals(key.value()))
+        return AzureExceptions.call(container.describeOperation("listing the versions of", key), Effect.NONE,
+                () -> items(key.value(), "", VERSION_PAGE_SIZE).stream().takeWhile(item -> name(item).equals(key.value()))
                         .filter(item -> !isCurrent(item)).toList());
     }
 
     /** Returns until when a soft-deleted blob is sure to stay. Azure tells only the whole days that remain. */
     Optional<Instant> softDeletedUntil(CloudKey key) throws CloudException {
-        var options = new ListBlobsOptions().setPrefix(container.prefix() + key).setMaxResultsPerPage(FEW)
+        var options = new ListBlobsOptions().setPrefix(container.prefix() + key).setMaxResultsPerPage(VERSION_PAGE_SIZE)
                 .setDetails(new BlobListDetails().setRetrieveVersions(true).setRetrieveDeletedBlobs(true));
-        return AzureExceptions.call(container.doing("listing the deleted versions of", key), Effect.NONE, () -> {
+        return AzureExceptions.call(container.describeOperation("listing the deleted versions of", key), Effect.NONE, () -> {
             for (var page : container.client().listBlobs(options, null).iterableByPage()) {
                 for (BlobItem item : page.getValue()) {
                     if (!name(item).equals(key.value())) {
@@ -117,7 +117,7 @@ record AzureListings(AzureContainer container) {
     }
 
     /** Version IDs are timestamps. A blob without one is newer than all. */
-    private static String age(BlobItem item) {
+    private static String versionSortKey(BlobItem item) {
         return Objects.requireNonNullElse(item.getVersionId(), "~");
     }
 
@@ -134,7 +134,7 @@ record AzureListings(AzureContainer container) {
         return AzureContainer.unquoted(item.getProperties().getETag());
     }
 
-    private Listing.Item stored(BlobItem item) {
+    private Listing.Item toListingItem(BlobItem item) {
         BlobItemProperties blob = item.getProperties();
         return new Listing.Stored(new ExactRef(new CloudKey(name(item)), new Generation.Tagged(etag(item))),
                 blob.getContentLength(),

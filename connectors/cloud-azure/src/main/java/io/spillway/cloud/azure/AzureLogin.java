@@ -72,7 +72,7 @@ sealed interface AzureLogin {
         }
 
         /** Returns an error message if the SAS has expired. */
-        Optional<String> expired(Instant now) {
+        Optional<String> expiryError(Instant now) {
             return expiry.filter(now::isAfter).map(
                     end -> "the SAS expired at " + end + "; replace the credentials with a new one");
         }

@@ -44,30 +44,30 @@ record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals remov
     /** Azure's limit. */
     static final int MAX_BLOCKS = 50_000;
     /** The metadata entry by which a put recognises its own blob after a lost response. */
-    private static final String PUT = "spillwayput";
+    private static final String PUT_ID_METADATA = "spillwayput";
     /** From this size, staged blocks are looked up even if the journal has no upload, as when a mirror is written. */
-    private static final long WORTH_ASKING = 1L << 30;
+    private static final long ALWAYS_RESUME_BYTES = 1L << 30;
 
     StoredObject put(CloudKey key, CloudSource source, AzureTier tier, PutCondition condition, UploadJournal journal)
             throws CloudException, IOException {
         String id = UUID.randomUUID().toString();
         boolean whole = source.length() < CloudStore.MULTIPART_THRESHOLD;
         Optional<CloudException> refusal = Optional.empty();
-        Predicate<AzureBlob> accepted = blob -> blob.metadata(PUT).equals(Optional.of(id));
+        Predicate<AzureBlob> accepted = blob -> blob.metadata(PUT_ID_METADATA).equals(Optional.of(id));
         try {
             if (whole) {
                 BlockId sent = putWhole(key, source, tier, conditions(condition), id);
                 if (condition instanceof PutCondition.Always) {
                     // Concurrent puts of the same bytes replace each other, and all have succeeded.
-                    accepted = blob -> blob.metadata(AzureReads.WHOLE).equals(Optional.of(sent.name()));
+                    accepted = blob -> blob.metadata(AzureReads.WHOLE_BLOB_METADATA).equals(Optional.of(sent.name()));
                 }
             } else {
-                var commit = new BlockBlobCommitBlockListOptions(stage(key, source, journal))
+                var commit = new BlockBlobCommitBlockListOptions(stageBlocks(key, source, journal))
                         .setTier(AccessTier.fromString(tier.toString()))
-                        .setMetadata(Map.of(PUT, id, AzureReads.CRC, source.crc32c()))
+                        .setMetadata(Map.of(PUT_ID_METADATA, id, AzureReads.CRC_METADATA, source.crc32c()))
                         .setRequestConditions(conditions(condition));
                 BlockBlobClient blob = container.blob(key).getBlockBlobClient();
-                var _ = AzureExceptions.call(container.doing("completing", key), Effect.VISIBLE,
+                var _ = AzureExceptions.call(container.describeOperation("completing", key), Effect.VISIBLE,
                         () -> blob.commitBlockListWithResponse(commit, null, Context.NONE));
             }
         } catch (CloudException.PreconditionFailed | CloudException.NotFound | CloudException.Archived e) {
@@ -82,12 +82,12 @@ record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals remov
         Optional<StoredObject> stored = confirm(key, accepted, condition);
         if (stored.isEmpty()) {
             throw refusal.orElseGet(() -> new CloudException.OutcomeUnknown(
-                    container.doing("storing", key) + ": the blob was replaced or deleted at once"));
+                    container.describeOperation("storing", key) + ": the blob was replaced or deleted at once"));
         }
         if (stored.get().length() != source.length()
                 || !stored.get().evidence().equals(Optional.of(Checksum.crc32c(source.crc32c())))) {
             throw new CloudException.Corrupt(
-                    container.doing("storing", key) + ": the service holds other bytes than were sent");
+                    container.describeOperation("storing", key) + ": the service holds other bytes than were sent");
         }
         if (!whole) {
             journal.clear();
@@ -131,7 +131,7 @@ record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals remov
         CorruptSourceException.requireCrc32c(key, source, HexFormat.of().toHexDigits(digest.crc32c()));
         Map<String, String> headers = new HashMap<>(Map.of("x-ms-blob-type", "BlockBlob", "x-ms-access-tier",
                 tier.toString(),
-                "x-ms-meta-" + PUT, id, "x-ms-meta-" + AzureReads.WHOLE, digest.name(), "Content-MD5", digest.md5()));
+                "x-ms-meta-" + PUT_ID_METADATA, id, "x-ms-meta-" + AzureReads.WHOLE_BLOB_METADATA, digest.name(), "Content-MD5", digest.md5()));
         Optional.ofNullable(conditions.getIfMatch()).ifPresent(etag -> headers.put("If-Match", etag));
         Optional.ofNullable(conditions.getIfNoneMatch()).ifPresent(any -> headers.put("If-None-Match", any));
         try (Lane.Slot slot = lane.takeIfLarge(source.length())) {
@@ -141,14 +141,14 @@ record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals remov
     }
 
     /** Sends the blocks that the service lacks, and returns the names of all. */
-    private List<String> stage(CloudKey key, CloudSource source, UploadJournal journal)
+    private List<String> stageBlocks(CloudKey key, CloudSource source, UploadJournal journal)
             throws CloudException, IOException {
         boolean resumed = journal.find().filter(upload -> upload.key().equals(key)).isPresent();
         if (!resumed) {
             // Blocks belong to the blob's name; Azure has no upload IDs.
             journal.record(new UploadId(key, "blocks"));
         }
-        Set<String> staged = resumed || source.length() >= WORTH_ASKING ? staged(key) : Set.of();
+        Set<String> staged = resumed || source.length() >= ALWAYS_RESUME_BYTES ? listStagedBlocks(key) : Set.of();
         long size = Math.max(CloudStore.PART_SIZE, Math.ceilDiv(source.length(), MAX_BLOCKS));
         // The last block takes in what encryption adds, which would cost a request of its own.
         BlockId[] blocks = new BlockId[(int) Math.ceilDiv(source.length() - size / 64, size)];
@@ -176,11 +176,11 @@ record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals remov
         return Stream.of(blocks).map(BlockId::name).toList();
     }
 
-    private Set<String> staged(CloudKey key) throws CloudException {
+    private Set<String> listStagedBlocks(CloudKey key) throws CloudException {
         BlockBlobClient blob = container.blob(key).getBlockBlobClient();
         try {
             return AzureExceptions
-                    .call(container.doing("resuming", key), Effect.NONE,
+                    .call(container.describeOperation("resuming", key), Effect.NONE,
                             () -> blob.listBlocks(BlockListType.UNCOMMITTED))
                     .getUncommittedBlocks().stream().map(Block::getName).collect(Collectors.toSet());
         } catch (CloudException.NotFound _) {
@@ -194,7 +194,7 @@ record AzurePuts(AzureContainer container, AzureReads reads, AzureRemovals remov
         Map<String, String> all = new HashMap<>(headers);
         all.put("Content-Length", Long.toString(bytes.length()));
         try {
-            slot.send(() -> AzureExceptions.call(container.doing("storing", key), effect,
+            slot.send(() -> AzureExceptions.call(container.describeOperation("storing", key), effect,
                     () -> container.send(HttpMethod.PUT, url, all, new Context(AzureHttp.UPLOAD, bytes)))).close();
         } catch (CloudException e) {
             bytes.rethrow();

@@ -37,9 +37,9 @@ import io.spillway.cloud.azure.AzureExceptions.Effect;
 /** Finds, describes and opens blobs. */
 record AzureReads(AzureContainer container, AzureListings listings) {
     /** Metadata of a blob that was sent whole: a {@link BlockId}. Names cannot have hyphens. */
-    static final String WHOLE = "spillwaywhole";
+    static final String WHOLE_BLOB_METADATA = "spillwaywhole";
     /** Metadata of a blob of blocks: its CRC-32C, for the time in which the Archive tier withholds the block list. */
-    static final String CRC = "spillwaycrc";
+    static final String CRC_METADATA = "spillwaycrc";
 
     private static final HttpHeaderName COPY_STATUS = HttpHeaderName.fromString("x-ms-copy-status");
 
@@ -48,7 +48,7 @@ record AzureReads(AzureContainer container, AzureListings listings) {
         return switch (ref.generation()) {
             case Generation.Newest _ -> AzureBlob.read(container, key, container.blob(key));
             case Generation.Version _ -> throw new CloudException.NotFound(
-                    container.doing("describing", key) + ": blobs are named by entity tag");
+                    container.describeOperation("describing", key) + ": blobs are named by entity tag");
             case Generation.Tagged(String etag) -> find(key, etag);
         };
     }
@@ -58,7 +58,7 @@ record AzureReads(AzureContainer container, AzureListings listings) {
             AzureBlob current = find(CloudRef.newest(key));
             if (!current.etag().equals(etag)) {
                 throw new CloudException.PreconditionFailed(
-                        container.doing("describing", key) + ": the blob or its metadata was replaced");
+                        container.describeOperation("describing", key) + ": the blob or its metadata was replaced");
             }
             return current;
         } catch (CloudException.NotFound | CloudException.PreconditionFailed e) {
@@ -70,14 +70,14 @@ record AzureReads(AzureContainer container, AzureListings listings) {
 
     StoredObject describe(AzureBlob blob) throws CloudException {
         return new StoredObject(blob.key(), Optional.empty(), blob.etag(), blob.properties().getBlobSize(),
-                evidence(blob).map(crc -> Checksum.crc32c(HexFormat.of().toHexDigits(crc))),
+                storedCrc32c(blob).map(crc -> Checksum.crc32c(HexFormat.of().toHexDigits(crc))),
                 blob.properties().getLastModified().toInstant(), Optional.empty(), blob.lockedUntil());
     }
 
-    private Optional<Integer> evidence(AzureBlob blob) throws CloudException {
-        Optional<String> stated = blob.metadata(CRC).filter(hex -> hex.matches("[0-9a-f]{8}"));
+    private Optional<Integer> storedCrc32c(AzureBlob blob) throws CloudException {
+        Optional<String> stated = blob.metadata(CRC_METADATA).filter(hex -> hex.matches("[0-9a-f]{8}"));
         if (stated.isEmpty()) {
-            return blob.metadata(WHOLE).flatMap(BlockId::parse)
+            return blob.metadata(WHOLE_BLOB_METADATA).flatMap(BlockId::parse)
                     .filter(id -> Arrays.equals(Base64.getDecoder().decode(id.md5()),
                             blob.properties().getContentMd5()))
                     .map(BlockId::crc32c);
@@ -86,7 +86,7 @@ record AzureReads(AzureContainer container, AzureListings listings) {
             // The CRC was stored by the commit of the verified blocks, and any later write changes the ETag.
             return stated.map(HexFormat::fromHexDigits);
         }
-        String doing = container.doing("listing the blocks of", blob.key());
+        String doing = container.describeOperation("listing the blocks of", blob.key());
         // The SDK's own method cannot name a version.
         String url = blob.client().getBlobUrl();
         HttpResponse answer = AzureExceptions.call(doing, Effect.NONE, () -> container.send(HttpMethod.GET,
@@ -135,14 +135,14 @@ record AzureReads(AzureContainer container, AzureListings listings) {
     CloudContent openIfOnline(CloudRef ref, ReadRange range) throws CloudException {
         AzureBlob blob = find(ref);
         if (blob.isArchived()) {
-            throw new CloudException.Archived(container.doing("reading", ref.key()));
+            throw new CloudException.Archived(container.describeOperation("reading", ref.key()));
         }
         return open(ref.key(), blob.client(), Optional.of(blob.etag()), range);
     }
 
     private CloudContent open(CloudKey key, BlobClientBase blob, Optional<String> etag, ReadRange range)
             throws CloudException {
-        String doing = container.doing("reading", key);
+        String doing = container.describeOperation("reading", key);
         Map<String, String> headers = new HashMap<>();
         etag.ifPresent(tag -> headers.put("If-Match", AzureContainer.quoted(tag)));
         Optional<String> span = range instanceof ReadRange.Part part

@@ -19,11 +19,11 @@ import io.spillway.cloud.azure.AzureExceptions.Effect;
 /** Deletes blobs, and the versions that an account with versioning would keep on the bill. */
 record AzureRemovals(AzureContainer container, AzureReads reads) {
     /** The connection pool reserves this many connections besides its transfer lanes. */
-    private static final int AT_ONCE = 32;
+    private static final int MAX_CONCURRENT_REQUESTS = 32;
 
     /** Succeeds if the blob is absent. */
     void delete(ExactRef ref) throws CloudException {
-        String doing = container.doing("deleting", ref.key());
+        String doing = container.describeOperation("deleting", ref.key());
         if (!(ref.generation() instanceof Generation.Tagged)) {
             throw new CloudException.Refused(doing, "blobs are named by entity tag");
         }
@@ -38,12 +38,12 @@ record AzureRemovals(AzureContainer container, AzureReads reads) {
     void delete(AzureBlob blob) throws CloudException {
         // The probe must see the service itself refuse.
         if (blob.isLocked() && !TargetProbe.isInClassOfPacks(blob.key())) {
-            throw new CloudException.AccessDenied(container.doing("deleting", blob.key()) + ": the blob is "
-                    + blob.retainedUntil().filter(blob.seen()::isBefore).map(until -> "locked until " + until)
+            throw new CloudException.AccessDenied(container.describeOperation("deleting", blob.key()) + ": the blob is "
+                    + blob.retainedUntil().filter(blob.serverTime()::isBefore).map(until -> "locked until " + until)
                             .orElse("under a legal hold"));
         }
         if (blob.client().getVersionId() == null) {
-            send(blob.key(), blob.client(), new BlobRequestConditions().setIfMatch(AzureContainer.quoted(blob.etag())));
+            sendDelete(blob.key(), blob.client(), new BlobRequestConditions().setIfMatch(AzureContainer.quoted(blob.etag())));
         }
         if (blob.properties().getVersionId() != null) {
             deleteVersion(blob.key(), blob.properties().getVersionId());
@@ -70,12 +70,12 @@ record AzureRemovals(AzureContainer container, AzureReads reads) {
     }
 
     private void deleteVersion(CloudKey key, String version) throws CloudException {
-        send(key, container.blob(key).getVersionClient(version), new BlobRequestConditions());
+        sendDelete(key, container.blob(key).getVersionClient(version), new BlobRequestConditions());
     }
 
-    private void send(CloudKey key, BlobClientBase blob, BlobRequestConditions conditions) throws CloudException {
+    private void sendDelete(CloudKey key, BlobClientBase blob, BlobRequestConditions conditions) throws CloudException {
         try {
-            var _ = AzureExceptions.call(container.doing("deleting", key), Effect.VISIBLE,
+            var _ = AzureExceptions.call(container.describeOperation("deleting", key), Effect.VISIBLE,
                     () -> blob.deleteWithResponse(null, conditions, null, Context.NONE));
         } catch (CloudException.NotFound _) {
             // The answer to the first attempt was lost.
@@ -83,19 +83,19 @@ record AzureRemovals(AzureContainer container, AzureReads reads) {
     }
 
     interface Step<T> {
-        void take(T item) throws CloudException;
+        void process(T item) throws CloudException;
     }
 
     /**
      * Processes the items concurrently, and returns their failures in order. An outage fails all remaining items at
      * once.
      */
-    static <T> List<Optional<CloudException>> each(List<T> items, Step<T> step) {
+    static <T> List<Optional<CloudException>> forEachConcurrently(List<T> items, Step<T> step) {
         var outage = new AtomicReference<Optional<CloudException>>(Optional.empty());
         return items.stream()
-                .gather(Gatherers.<T, Optional<CloudException>>mapConcurrent(AT_ONCE, item -> outage.get().or(() -> {
+                .gather(Gatherers.<T, Optional<CloudException>>mapConcurrent(MAX_CONCURRENT_REQUESTS, item -> outage.get().or(() -> {
                     try {
-                        step.take(item);
+                        step.process(item);
                         return Optional.empty();
                     } catch (CloudException e) {
                         if (e instanceof CloudException.Unavailable || e instanceof CloudException.OutcomeUnknown) {

@@ -41,10 +41,10 @@ import io.spillway.cloud.azure.AzureExceptions.Effect;
  */
 record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals removals) {
     static final String FOLDER = ".rehydrated/";
-    private static final String DAYS = "spillwaydays";
+    private static final String RESTORE_DAYS_METADATA = "spillwaydays";
 
     /** Derives the rehydrated copy's key from the exact generation, so that it never serves other bytes. */
-    private static CloudRef copyOf(CloudKey key, String etag) {
+    private static CloudRef rehydratedRef(CloudKey key, String etag) {
         byte[] name = (key + "\n" + etag).getBytes(StandardCharsets.UTF_8);
         RunningChecksum digest = RunningChecksum.of(Checksum.Algorithm.SHA256);
         digest.update(name, 0, name.length);
@@ -63,7 +63,7 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
     Optional<CloudContent> open(CloudRef ref, ReadRange range) throws CloudException {
         String etag = ref.generation() instanceof Generation.Tagged tagged ? tagged.etag() : reads.find(ref).etag();
         try {
-            CloudRef copy = copyOf(ref.key(), etag);
+            CloudRef copy = rehydratedRef(ref.key(), etag);
             // Azure would bill the refused read of a pending copy.
             return reads.find(copy).isArchived() ? Optional.empty() : Optional.of(reads.open(copy, range));
         } catch (CloudException.NotFound | CloudException.Archived | CloudException.Corrupt _) {
@@ -76,7 +76,7 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
         if (!blob.isArchived()) {
             return new Readable.Always();
         }
-        return find(copyOf(ref.key(), blob.etag())).map(AzureRestores::state)
+        return find(rehydratedRef(ref.key(), blob.etag())).map(AzureRestores::state)
                 .orElseGet(() -> blob.properties().getArchiveStatus() == null
                         ? new Readable.Archived()
                         : new Readable.Soon());
@@ -93,9 +93,9 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
                 .of(properties.getLastModified(), properties.getAccessTierChangeTime(),
                         properties.getCopyCompletionTime())
                 .filter(Objects::nonNull).map(OffsetDateTime::toInstant).max(Comparator.naturalOrder()).orElseThrow()
-                .plus(Duration.ofDays(1 + copy.metadata(DAYS).filter(days -> days.matches("[0-9]{1,10}"))
+                .plus(Duration.ofDays(1 + copy.metadata(RESTORE_DAYS_METADATA).filter(days -> days.matches("[0-9]{1,10}"))
                         .map(Long::parseLong).orElse(0L)));
-        return isUsable(copy) && end.isAfter(copy.seen()) ? new Readable.Until(end) : new Readable.Archived();
+        return isUsable(copy) && end.isAfter(copy.serverTime()) ? new Readable.Until(end) : new Readable.Archived();
     }
 
     /** Only the service sets the copy status, and an upload to the name removes it. */
@@ -105,12 +105,12 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
 
     void restore(ExactRef ref, int days, Speed speed) throws CloudException {
         AzureBlob blob = reads.find(ref.ref());
-        String doing = container.doing("rehydrating", ref.key());
+        String doing = container.describeOperation("rehydrating", ref.key());
         if (!blob.isArchived()) {
             // An administrator may have changed its tier.
             return;
         }
-        CloudRef name = copyOf(ref.key(), blob.etag());
+        CloudRef name = rehydratedRef(ref.key(), blob.etag());
         BlobClient client = container.blob(name.key());
         RehydratePriority priority = speed == Speed.EXPEDITED ? RehydratePriority.HIGH : RehydratePriority.STANDARD;
         Optional<AzureBlob> copy = find(name);
@@ -126,7 +126,7 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
                 removals.delete(copy.get());
             }
             try {
-                copy(doing, blob, client, days,
+                startCopy(doing, blob, client, days,
                         Map.of("If-None-Match", "*", "x-ms-rehydrate-priority", priority.toString()));
             } catch (CloudException.PreconditionFailed | CloudException.Refused e) {
                 // Another node, or an attempt whose answer was lost, may have begun it.
@@ -138,21 +138,21 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
     private void extend(String doing, AzureBlob copy, int days) throws CloudException {
         if (copy.lockedUntil().isEmpty()) {
             var _ = AzureExceptions.call(doing, Effect.NONE, () -> copy.client()
-                    .setMetadataWithResponse(Map.of(DAYS, Integer.toString(days)), null, null, Context.NONE));
+                    .setMetadataWithResponse(Map.of(RESTORE_DAYS_METADATA, Integer.toString(days)), null, null, Context.NONE));
             removals.deleteReplaced(reads.find(CloudRef.newest(copy.key())));
         } else if (!(state(copy) instanceof Readable.Until(Instant end)
-                && end.isAfter(copy.seen().plus(Duration.ofDays(days))))) {
+                && end.isAfter(copy.serverTime().plus(Duration.ofDays(days))))) {
             // A container's default policy freezes the metadata for good, but allows a new version.
-            copy(doing, copy, copy.client(), days, Map.of());
+            startCopy(doing, copy, copy.client(), days, Map.of());
         }
     }
 
-    private void copy(String doing, AzureBlob source, BlobClientBase to, int days, Map<String, String> more)
+    private void startCopy(String doing, AzureBlob source, BlobClientBase to, int days, Map<String, String> more)
             throws CloudException {
         Map<String, String> headers = new HashMap<>(more);
         headers.putAll(Map.of("x-ms-copy-source", source.client().getBlobUrl(), "x-ms-source-if-match",
                 AzureContainer.quoted(source.etag()),
-                "x-ms-access-tier", AzureTier.HOT.toString(), "x-ms-meta-" + DAYS, Integer.toString(days)));
+                "x-ms-access-tier", AzureTier.HOT.toString(), "x-ms-meta-" + RESTORE_DAYS_METADATA, Integer.toString(days)));
         AzureExceptions
                 .call(doing, Effect.NONE, () -> container.send(HttpMethod.PUT, to.getBlobUrl(), headers, Context.NONE))
                 .close();
@@ -161,7 +161,7 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
     /** Deletes the copy of a blob that is deleted. */
     void discard(ExactRef ref) throws CloudException {
         Optional<AzureBlob> copy = ref.generation() instanceof Generation.Tagged(String etag)
-                ? find(copyOf(ref.key(), etag))
+                ? find(rehydratedRef(ref.key(), etag))
                 : Optional.empty();
         if (copy.isPresent() && !copy.get().isLocked()) {
             removals.delete(copy.get());
@@ -173,7 +173,7 @@ record AzureRestores(AzureContainer container, AzureReads reads, AzureRemovals r
         Optional<ListCursor> at = Optional.of(ListCursor.START);
         while (at.isPresent()) {
             Listing page = reads.listings().list(FOLDER, at.get(), CloudRemover.MAX_DELETES);
-            for (Optional<CloudException> failure : AzureRemovals.each(page.items(), this::expire)) {
+            for (Optional<CloudException> failure : AzureRemovals.forEachConcurrently(page.items(), this::expire)) {
                 // A copy that has just been extended has another entity tag.
                 if (failure.isPresent() && !(failure.get() instanceof CloudException.PreconditionFailed)) {
                     first = first.or(() -> failure);

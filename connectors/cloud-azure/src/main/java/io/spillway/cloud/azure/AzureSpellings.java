@@ -21,7 +21,7 @@ import static io.spillway.cloud.azure.AzureCredentials.TENANT;
 /** What the portal, the Azure CLI, the SDKs, Terraform, restic, rclone, Velero and BlobFuse call the credentials. */
 final class AzureSpellings {
     /** Azure's own variables come first: a shell script may hold the CLIENT_SECRET of another service too. */
-    private static final Map<String, String> ANYWHERE = Map.of(
+    private static final Map<String, String> COMMON_ALIASES = Map.of(
             ACCOUNT, "azurestorageaccount azurestorageaccountname azureaccountname accountname"
                     + " rcloneazureblobaccount storageaccountname storageaccount",
             KEY, "azurestoragekey azurestorageaccountkey azurestorageaccesskey azureaccountkey armaccesskey accountkey"
@@ -36,7 +36,7 @@ final class AzureSpellings {
             IDENTITY, "managedidentity",
             ENDPOINT, "azurestorageserviceendpoint blobendpoint");
     /** The patterns of values that are recognised without a name. */
-    private static final Map<String, String> BARE = Map.of(
+    private static final Map<String, String> UNNAMED_VALUE_PATTERNS = Map.of(
             CONNECTION,
             "(?i)(DefaultEndpointsProtocol|Account(Name|Key)|(Blob|File|Queue|Table)Endpoint|EndpointSuffix|SharedAccessSignature)=.*;.*=.*",
             SAS, "(https?://[^?]*\\?|\\??s[a-z]{1,4}=).*&.*",
@@ -47,7 +47,7 @@ final class AzureSpellings {
     /** Implements {@link io.spillway.cloud.api.provider.TargetProvider#credentialSpellings} for Azure. */
     static Map<String, String> credentials(Map<String, String> fields) {
         String line = fields.getOrDefault("", "");
-        for (Map.Entry<String, String> bare : BARE.entrySet()) {
+        for (Map.Entry<String, String> bare : UNNAMED_VALUE_PATTERNS.entrySet()) {
             if (line.matches(bare.getValue())) {
                 return Map.of(bare.getKey(), line);
             }
@@ -69,7 +69,7 @@ final class AzureSpellings {
                 found.put(IDENTITY, fields.getOrDefault("msiclientid", otherwise ? "unknown" : SYSTEM));
             }
         }
-        copy(fields, ANYWHERE, found);
+        copy(fields, COMMON_ALIASES, found);
         if (fields.containsKey("appid")) {
             copy(fields, Map.of(SECRET, "password"), found);
         }

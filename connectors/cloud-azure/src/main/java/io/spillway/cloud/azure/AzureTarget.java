@@ -20,14 +20,14 @@ record AzureTarget(URI endpoint, String container, String prefix) {
                     "a container's name has 3 to 63 lower-case letters, digits and single hyphens, unlike \""
                             + container + "\"");
         }
-        if (prefix.length() > MAX_PREFIX || !holds(new CloudKey(prefix + "key").value())) {
+        if (prefix.length() > MAX_PREFIX || !isValidBlobName(new CloudKey(prefix + "key").value())) {
             throw new IllegalArgumentException(
                     "a prefix has at most " + MAX_PREFIX + " characters, and no dot before a slash");
         }
     }
 
     /** Azure drops a dot at the end of a segment, and takes 254 segments. */
-    static boolean holds(String name) {
+    static boolean isValidBlobName(String name) {
         return !(name + "/").contains("./") && name.split("/").length <= 254;
     }
 

@@ -36,33 +36,33 @@ final class EntraTokens implements TokenCredential {
 
     private final AzureLogin login;
     private final String remedy;
-    private final Answers answers;
+    private final StatusRecorder statusRecorder;
     private final TokenCredential source;
 
-    private EntraTokens(AzureLogin login, String remedy, Answers answers, TokenCredential source) {
+    private EntraTokens(AzureLogin login, String remedy, StatusRecorder statusRecorder, TokenCredential source) {
         this.login = login;
         this.remedy = remedy;
-        this.answers = answers;
+        this.statusRecorder = statusRecorder;
         this.source = source;
     }
 
     static HttpPipelinePolicy policy(AzureLogin.ServicePrincipal principal, HttpClient http) {
-        var answers = new Answers();
+        var statusRecorder = new StatusRecorder();
         // Instance discovery would ask the public cloud about the authority that the operator has named.
         TokenCredential source = new ClientSecretCredentialBuilder().authorityHost(principal.authority().toString())
                 .disableInstanceDiscovery().tenantId(principal.tenant()).clientId(principal.client())
-                .clientSecret(principal.secret()).executorService(THREADS).pipeline(answers.over(http)).build();
+                .clientSecret(principal.secret()).executorService(THREADS).pipeline(statusRecorder.buildPipeline(http)).build();
         return new BearerTokenAuthenticationPolicy(new EntraTokens(principal,
                 "check its tenant, that its secret has not expired, and that the node reaches " + principal.authority(),
-                answers, source), SCOPE);
+                statusRecorder, source), SCOPE);
     }
 
     static HttpPipelinePolicy policy(AzureLogin.ManagedIdentity identity, HttpClient http) {
-        var answers = new Answers();
-        var source = new ManagedIdentityCredentialBuilder().executorService(THREADS).pipeline(answers.over(http));
+        var statusRecorder = new StatusRecorder();
+        var source = new ManagedIdentityCredentialBuilder().executorService(THREADS).pipeline(statusRecorder.buildPipeline(http));
         identity.client().ifPresent(source::clientId);
         return new BearerTokenAuthenticationPolicy(new EntraTokens(identity,
-                "check that every node runs in Azure and has this identity", answers, source.build()), SCOPE);
+                "check that every node runs in Azure and has this identity", statusRecorder, source.build()), SCOPE);
     }
 
     @Override
@@ -91,7 +91,7 @@ final class EntraTokens implements TokenCredential {
         if (Network.isUntrusted(failure)) {
             return new CloudException.Refused(what, Network.untrustedRemedy());
         }
-        int status = answers.status;
+        int status = statusRecorder.status;
         String reason = status == 200
                 ? "the response was not valid"
                 : String.valueOf(causes.getLast().getMessage()).lines().findFirst().orElse("");
@@ -105,11 +105,11 @@ final class EntraTokens implements TokenCredential {
     }
 
     /** Notes the status of the last token request, which the SDK's exceptions lose; 0 if there was no response. */
-    private static final class Answers extends HttpPipelineSyncPolicy {
+    private static final class StatusRecorder extends HttpPipelineSyncPolicy {
         private volatile int status;
 
         /** Builds a pipeline without a retry policy, since the token library has its own. */
-        HttpPipeline over(HttpClient http) {
+        HttpPipeline buildPipeline(HttpClient http) {
             return new HttpPipelineBuilder().httpClient(http).policies(this).build();
         }
 

@@ -34,9 +34,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 @SuppressWarnings("UnusedMethod") // B2Json calls the constructors by reflection.
 final class B2Authorizer implements B2AccountAuthorizer {
-    private static final String BACKBLAZE = "https://api.backblazeb2.com";
+    private static final String DEFAULT_ENDPOINT = "https://api.backblazeb2.com";
     /** Far more than a key's list of buckets takes. */
-    private static final int MAX_ANSWER_BYTES = 1 << 20;
+    private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
     private final B2WebApiClient http;
     private final B2Target target;
@@ -52,7 +52,7 @@ final class B2Authorizer implements B2AccountAuthorizer {
     @Override
     public B2AccountAuthorization authorize(B2StorageClientWebifier unused) throws B2Exception {
         try {
-            B2AccountAuthorization authorization = ask().forBucket(target.bucket());
+            B2AccountAuthorization authorization = requestAuthorization().forBucket(target.bucket());
             account.compareAndSet(null, authorization.getAccountId());
             if (!authorization.getAccountId().equals(account.get())) {
                 throw new B2UnauthorizedException("unauthorized", null,
@@ -66,15 +66,15 @@ final class B2Authorizer implements B2AccountAuthorizer {
         }
     }
 
-    private Answer ask() throws B2Exception {
+    private Answer requestAuthorization() throws B2Exception {
         B2Credentials key = credentials.get();
         String basic = Base64.getEncoder()
                 .encodeToString((key.applicationKeyId() + ":" + key.applicationKey()).getBytes(UTF_8));
         ByteArrayOutputStream json = new ByteArrayOutputStream();
-        http.getContent(target.endpoint().map(URI::toString).orElse(BACKBLAZE) + "/b2api/v4/b2_authorize_account",
+        http.getContent(target.endpoint().map(URI::toString).orElse(DEFAULT_ENDPOINT) + "/b2api/v4/b2_authorize_account",
                 B2HeadersImpl.builder().set(B2Headers.AUTHORIZATION, "Basic " + basic)
                         .set(B2Headers.USER_AGENT, B2Clients.USER_AGENT).build(),
-                (_, body) -> json.write(body.readNBytes(MAX_ANSWER_BYTES)));
+                (_, body) -> json.write(body.readNBytes(MAX_RESPONSE_BYTES)));
         try {
             return B2Json.get().fromJson(json.toString(UTF_8), Answer.class,
                     B2JsonOptions.DEFAULT_AND_ALLOW_EXTRA_FIELDS);

@@ -40,7 +40,7 @@ public final class B2CloudStore implements CloudStore {
     /** B2's limit, 10 TB. */
     static final long MAX_OBJECT_BYTES = 10_000_000_000_000L;
 
-    private final B2Place place;
+    private final B2BucketContext context;
     private final B2Reads reads;
     private final B2Puts puts;
     private final B2Listings listings;
@@ -58,33 +58,33 @@ public final class B2CloudStore implements CloudStore {
 
     /** Opens with a proxy or additional certificate authorities. */
     public B2CloudStore(B2Target target, B2Settings settings, Network network, Supplier<B2Credentials> credentials) {
-        this.place = new B2Place(B2Clients.open(target, settings.limits(), network, credentials), target, settings);
-        this.retention = new B2Retention(place);
-        this.reads = new B2Reads(place);
-        this.puts = new B2Puts(place);
-        this.listings = new B2Listings(place);
-        this.removals = new B2Removals(place);
-        this.inspection = new B2Inspection(place);
+        this.context = new B2BucketContext(B2Clients.open(target, settings.limits(), network, credentials), target, settings);
+        this.retention = new B2Retention(context);
+        this.reads = new B2Reads(context);
+        this.puts = new B2Puts(context);
+        this.listings = new B2Listings(context);
+        this.removals = new B2Removals(context);
+        this.inspection = new B2Inspection(context);
     }
 
     @Override
     public Optional<Line> line() {
-        return Optional.of(place.line());
+        return Optional.of(context.line());
     }
 
     @Override
     public TargetIdentity identity() {
-        return place.target().identity();
+        return context.target().identity();
     }
 
     /** A large file has at least two parts, so that what fits into one is sent whole. */
     @Override
     public TargetCapabilities capabilities() throws CloudException {
-        B2AccountAuthorization service = place.authorization();
+        B2AccountAuthorization service = context.authorization();
         return new TargetCapabilities(TargetCapabilities.Versions.KEPT, Set.of(PutCondition.Kind.ALWAYS),
                 new TargetCapabilities.Evidence(Checksum.Algorithm.SHA1, Checksum.Algorithm.SHA1,
                         TargetCapabilities.StatEvidence.STORED),
-                B2LargePuts.sizes(service),
+                B2LargePuts.partLimits(service),
                 MAX_OBJECT_BYTES, TargetCapabilities.Archives.NONE, TargetCapabilities.Locks.REMOVED_LATER);
     }
 
@@ -150,7 +150,7 @@ public final class B2CloudStore implements CloudStore {
 
     @Override
     public void close() {
-        place.client().close();
+        context.client().close();
     }
 
     /** A B2 application key, which only the authorizer can read. */

@@ -19,9 +19,9 @@ import io.spillway.cloud.api.CloudReader.CloudContent;
  * until the reader is done.
  */
 final class B2Content implements CloudContent {
-    private static final String LENGTH = "[0-9]{1,15}";
+    private static final String LENGTH_PATTERN = "[0-9]{1,15}";
 
-    private final String doing;
+    private final String operation;
     private final Sink sink;
     private final B2Headers headers;
     private final AnswerBody body;
@@ -31,36 +31,36 @@ final class B2Content implements CloudContent {
         void into(B2ContentSink sink) throws B2Exception;
     }
 
-    private B2Content(String doing, Sink sink, B2Headers headers, AnswerBody body) {
-        this.doing = doing;
+    private B2Content(String operation, Sink sink, B2Headers headers, AnswerBody body) {
+        this.operation = operation;
         this.sink = sink;
         this.headers = headers;
         this.body = body;
     }
 
     /** Begins a download and returns when its headers are there. */
-    static B2Content open(String doing, Download download) throws CloudException {
+    static B2Content open(String operation, Download download) throws CloudException {
         Sink sink = new Sink();
         Thread.ofVirtual().name("b2-download").start(() -> sink.run(download));
         try {
-            Begun begun = sink.begun.get();
+            StartedResponse begun = sink.begun.get();
             String length = begun.headers().getValueOrNull(B2Headers.CONTENT_LENGTH);
-            if (length == null || !length.matches(LENGTH)) {
-                sink.end.complete(End.CUT);
-                throw new CloudException.Unavailable(doing + ": the response does not state its length",
+            if (length == null || !length.matches(LENGTH_PATTERN)) {
+                sink.end.complete(CloseReason.CUT);
+                throw new CloudException.Unavailable(operation + ": the response does not state its length",
                         B2Exceptions.RETRY_AFTER);
             }
-            return new B2Content(doing, sink, begun.headers(),
-                    new AnswerBody(doing, begun.body(), Long.parseLong(length)));
+            return new B2Content(operation, sink, begun.headers(),
+                    new AnswerBody(operation, begun.body(), Long.parseLong(length)));
         } catch (ExecutionException e) {
             if (e.getCause() instanceof B2Exception fault) {
-                throw B2Exceptions.translated(doing, B2Exceptions.Effect.NONE, fault);
+                throw B2Exceptions.translate(operation, B2Exceptions.Effect.NONE, fault);
             }
-            throw new IllegalStateException(doing, e.getCause());
+            throw new IllegalStateException(operation, e.getCause());
         } catch (InterruptedException e) {
-            sink.end.complete(End.CUT);
+            sink.end.complete(CloseReason.CUT);
             Thread.currentThread().interrupt();
-            throw new CloudException.Unavailable(doing + ": interrupted", Duration.ZERO, e);
+            throw new CloudException.Unavailable(operation + ": interrupted", Duration.ZERO, e);
         }
     }
 
@@ -79,7 +79,7 @@ final class B2Content implements CloudContent {
             return body.read(target);
         } catch (IOException e) {
             throw new CloudException.Unavailable(
-                    doing + ", cut off " + body.left() + " bytes before the end: " + e.getMessage(),
+                    operation + ", cut off " + body.left() + " bytes before the end: " + e.getMessage(),
                     B2Exceptions.RETRY_AFTER, e);
         }
     }
@@ -87,18 +87,18 @@ final class B2Content implements CloudContent {
     /** Drops the connection instead of draining unread bytes. */
     @Override
     public void close() {
-        sink.end.complete(body.left() == 0 ? End.REACHED : End.CUT);
+        sink.end.complete(body.left() == 0 ? CloseReason.REACHED : CloseReason.CUT);
     }
 
-    private enum End {
+    private enum CloseReason {
         REACHED, CUT
     }
 
-    private record Begun(B2Headers headers, InputStream body) {}
+    private record StartedResponse(B2Headers headers, InputStream body) {}
 
     private static final class Sink implements B2ContentSink {
-        private final CompletableFuture<Begun> begun = new CompletableFuture<>();
-        private final CompletableFuture<End> end = new CompletableFuture<>();
+        private final CompletableFuture<StartedResponse> begun = new CompletableFuture<>();
+        private final CompletableFuture<CloseReason> end = new CompletableFuture<>();
 
         private void run(Download download) {
             try {
@@ -111,11 +111,11 @@ final class B2Content implements CloudContent {
 
         @Override
         public void readContent(B2Headers headers, InputStream body) throws IOException {
-            if (!begun.complete(new Begun(headers, body))) {
-                throw new StreamEnd("a body that has begun is not begun again");
+            if (!begun.complete(new StartedResponse(headers, body))) {
+                throw new TransferAbortedException("a body that has begun is not begun again");
             }
-            if (end.join() == End.CUT) {
-                throw new StreamEnd("the reader has left");
+            if (end.join() == CloseReason.CUT) {
+                throw new TransferAbortedException("the reader has left");
             }
         }
     }

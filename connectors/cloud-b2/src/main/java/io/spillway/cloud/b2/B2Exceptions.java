@@ -24,61 +24,61 @@ final class B2Exceptions {
 
     /** A call to the SDK. */
     interface Call<T> {
-        T make() throws B2Exception;
+        T call() throws B2Exception;
     }
 
     static final Duration RETRY_AFTER = Duration.ofSeconds(30);
-    private static final Duration RETRY_AFTER_AT_MOST = Duration.ofHours(1);
-    private static final String ABSENT = "file_not_present";
+    private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
+    private static final String FILE_NOT_PRESENT_CODE = "file_not_present";
     private static final Pattern SHA1_MISMATCH = Pattern.compile("(?i)(sha1|checksum) did not match");
     /** The code of a 401 that is about a file's lock, and not about the key. */
-    static final String LOCKED = "access_denied";
+    static final String FILE_LOCKED_CODE = "access_denied";
 
     private B2Exceptions() {}
 
-    /** @param doing the operation and file, for the message */
-    static CloudException translated(String doing, Effect effect, B2Exception e) {
+    /** @param operation the operation and file, for the message */
+    static CloudException translate(String operation, Effect effect, B2Exception e) {
         if (e instanceof B2NetworkBaseException) {
-            return unanswered(doing, effect, e);
+            return networkError(operation, effect, e);
         }
         if (e instanceof B2LocalException) {
-            return local(doing, effect, e);
+            return localError(operation, effect, e);
         }
         return switch (e.getStatus()) {
-            case 400 -> badRequest(doing, e);
-            case 401 -> unauthorized(doing, e);
-            case 403 -> forbidden(doing, effect, e);
-            case 404 -> missing(doing, e);
-            case 416 -> new CloudException.Corrupt(doing + ": the file ends before the range does", e);
-            case 408, 429, 503 -> unavailable(doing, e);
-            default -> e.getStatus() >= 500 ? failed(doing, effect, e) : refused(doing, e);
+            case 400 -> badRequest(operation, e);
+            case 401 -> unauthorized(operation, e);
+            case 403 -> forbidden(operation, effect, e);
+            case 404 -> missing(operation, e);
+            case 416 -> new CloudException.Corrupt(operation + ": the file ends before the range does", e);
+            case 408, 429, 503 -> unavailable(operation, e);
+            default -> e.getStatus() >= 500 ? serverError(operation, effect, e) : refused(operation, e);
         };
     }
 
-    private static CloudException badRequest(String doing, B2Exception e) {
+    private static CloudException badRequest(String operation, B2Exception e) {
         return switch (e.getCode()) {
-            case "bad_bucket_id" -> new CloudException.Refused(doing, "the bucket does not exist", e);
-            case ABSENT, "no_such_file" -> new CloudException.NotFound(doing + ": there is no such file or version", e);
-            case "part_sha1_mismatch" -> wrongBytes(doing, e);
+            case "bad_bucket_id" -> new CloudException.Refused(operation, "the bucket does not exist", e);
+            case FILE_NOT_PRESENT_CODE, "no_such_file" -> new CloudException.NotFound(operation + ": there is no such file or version", e);
+            case "part_sha1_mismatch" -> checksumMismatch(operation, e);
             // A retry uploads missing parts again and gets a new token.
-            case "missing_part", "auth_token_limit" -> unavailable(doing, e);
-            default -> SHA1_MISMATCH.matcher(text(e)).find() ? wrongBytes(doing, e) : refused(doing, e);
+            case "missing_part", "auth_token_limit" -> unavailable(operation, e);
+            default -> SHA1_MISMATCH.matcher(text(e)).find() ? checksumMismatch(operation, e) : refused(operation, e);
         };
     }
 
-    private static CloudException wrongBytes(String doing, B2Exception e) {
-        return new CloudException.Corrupt(doing + ": checksum mismatch in transit: " + describe(e), e);
+    private static CloudException checksumMismatch(String operation, B2Exception e) {
+        return new CloudException.Corrupt(operation + ": checksum mismatch in transit: " + describe(e), e);
     }
 
     /**
      * A 404 without a B2 error code may come from a proxy, so it does not mean that the file is missing. HEAD responses
      * do get B2's code.
      */
-    private static CloudException missing(String doing, B2Exception e) {
+    private static CloudException missing(String operation, B2Exception e) {
         return switch (e.getCode()) {
-            case "not_found", "no_such_file", ABSENT ->
-                new CloudException.NotFound(doing + ": there is no such file or version", e);
-            default -> refused(doing, e);
+            case "not_found", "no_such_file", FILE_NOT_PRESENT_CODE ->
+                new CloudException.NotFound(operation + ": there is no such file or version", e);
+            default -> refused(operation, e);
         };
     }
 
@@ -90,56 +90,56 @@ final class B2Exceptions {
 
     /** Whether B2 reported specifically that this file version does not exist. */
     static boolean isAbsent(CloudException e) {
-        return e.getCause() instanceof B2BadRequestException bad && bad.getCode().equals(ABSENT);
+        return e.getCause() instanceof B2BadRequestException bad && bad.getCode().equals(FILE_NOT_PRESENT_CODE);
     }
 
     /** Whether it is the key that does not allow a call, and not a lock on one file. */
-    static boolean isOfTheKey(CloudException.AccessDenied e) {
-        return e.getCause() instanceof B2UnauthorizedException denied && !denied.getCode().equals(LOCKED);
+    static boolean isDeniedForKey(CloudException.AccessDenied e) {
+        return e.getCause() instanceof B2UnauthorizedException denied && !denied.getCode().equals(FILE_LOCKED_CODE);
     }
 
-    private static CloudException unauthorized(String doing, B2Exception e) {
+    private static CloudException unauthorized(String operation, B2Exception e) {
         String remedy = switch (e.getCode()) {
             case "bad_auth_token", "expired_auth_token" ->
                 "the application key is wrong, was removed, or has expired; give the target another one";
-            case LOCKED -> "the file is locked";
+            case FILE_LOCKED_CODE -> "the file is locked";
             default ->
                 "the application key is wrong, or does not allow this; docs/reference/targets.md lists what it needs";
         };
-        return new CloudException.AccessDenied(doing + ": " + describe(e) + "; " + remedy, e);
+        return new CloudException.AccessDenied(operation + ": " + describe(e) + "; " + remedy, e);
     }
 
     /** A 403 means an account cap or, for changes only, a file lock. */
-    private static CloudException forbidden(String doing, Effect effect, B2Exception e) {
+    private static CloudException forbidden(String operation, Effect effect, B2Exception e) {
         if (effect == Effect.NONE || e.getCode().endsWith("cap_exceeded")) {
-            return new CloudException.Refused(doing, describe(e)
+            return new CloudException.Refused(operation, describe(e)
                     + "; a cap of the account is reached: raise it under Caps & Alerts, or wait until it resets",
                     e);
         }
         return new CloudException.AccessDenied(
-                doing + ": " + describe(e) + "; the file is locked, or a cap of the account is reached", e);
+                operation + ": " + describe(e) + "; the file is locked, or a cap of the account is reached", e);
     }
 
-    private static CloudException unavailable(String doing, B2Exception e) {
+    private static CloudException unavailable(String operation, B2Exception e) {
         Integer seconds = e.getRetryAfterSecondsOrNull();
         Duration wait = seconds == null || seconds < 0 ? RETRY_AFTER : Duration.ofSeconds(seconds);
-        return new CloudException.Unavailable(doing + ": " + describe(e),
-                wait.compareTo(RETRY_AFTER_AT_MOST) > 0 ? RETRY_AFTER_AT_MOST : wait, e);
+        return new CloudException.Unavailable(operation + ": " + describe(e),
+                wait.compareTo(MAX_RETRY_AFTER) > 0 ? MAX_RETRY_AFTER : wait, e);
     }
 
-    private static CloudException failed(String doing, Effect effect, B2Exception e) {
+    private static CloudException serverError(String operation, Effect effect, B2Exception e) {
         return switch (effect) {
-            case NONE -> unavailable(doing, e);
-            case VISIBLE -> new CloudException.OutcomeUnknown(doing + ": " + describe(e), e);
+            case NONE -> unavailable(operation, e);
+            case VISIBLE -> new CloudException.OutcomeUnknown(operation + ": " + describe(e), e);
         };
     }
 
-    private static CloudException unanswered(String doing, Effect effect, B2Exception e) {
+    private static CloudException networkError(String operation, Effect effect, B2Exception e) {
         if (Network.isUntrusted(e)) {
-            return new CloudException.Unavailable(doing + ": " + Network.untrustedRemedy() + " (" + text(e) + ")",
+            return new CloudException.Unavailable(operation + ": " + Network.untrustedRemedy() + " (" + text(e) + ")",
                     RETRY_AFTER, e);
         }
-        String what = doing + ": no answer: " + text(e);
+        String what = operation + ": no answer: " + text(e);
         return effect == Effect.VISIBLE && !(e instanceof B2ConnectFailedException)
                 ? new CloudException.OutcomeUnknown(what, e)
                 : new CloudException.Unavailable(
@@ -148,10 +148,10 @@ final class B2Exceptions {
     }
 
     /** Translates the SDK's local errors: an unparsable response or an interrupted wait. */
-    private static CloudException local(String doing, Effect effect, B2Exception e) {
+    private static CloudException localError(String operation, Effect effect, B2Exception e) {
         return switch (effect) {
-            case NONE -> new CloudException.Unavailable(doing + ": " + describe(e), RETRY_AFTER, e);
-            case VISIBLE -> new CloudException.OutcomeUnknown(doing + ": " + describe(e), e);
+            case NONE -> new CloudException.Unavailable(operation + ": " + describe(e), RETRY_AFTER, e);
+            case VISIBLE -> new CloudException.OutcomeUnknown(operation + ": " + describe(e), e);
         };
     }
 
@@ -160,8 +160,8 @@ final class B2Exceptions {
         return e.getCause() instanceof B2LocalException local && text(local).startsWith("interrupted");
     }
 
-    private static CloudException refused(String doing, B2Exception e) {
-        return new CloudException.Refused(doing, describe(e), e);
+    private static CloudException refused(String operation, B2Exception e) {
+        return new CloudException.Refused(operation, describe(e), e);
     }
 
     private static String describe(B2Exception e) {

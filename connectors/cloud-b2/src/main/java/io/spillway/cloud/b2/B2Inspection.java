@@ -18,34 +18,34 @@ import org.jspecify.annotations.Nullable;
 /** Looks at a bucket's settings, and at what the key may do, for what would remove, hide or strand our objects. */
 final class B2Inspection {
     /** A target needs these capabilities to store, read and delete objects, and to see lifecycle rules. */
-    private static final List<String> NEEDED = List.of(B2Capabilities.DELETE_FILES, B2Capabilities.LIST_BUCKETS,
+    private static final List<String> REQUIRED_CAPABILITIES = List.of(B2Capabilities.DELETE_FILES, B2Capabilities.LIST_BUCKETS,
             B2Capabilities.LIST_FILES, B2Capabilities.READ_FILES, B2Capabilities.WRITE_FILES);
 
-    private final B2Place place;
+    private final B2BucketContext context;
 
-    B2Inspection(B2Place place) {
-        this.place = place;
+    B2Inspection(B2BucketContext context) {
+        this.context = context;
     }
 
     List<TargetFinding> findings() throws CloudException {
         List<TargetFinding> findings = new ArrayList<>();
-        inspectKey(place.authorization().getAllowed(), findings);
+        inspectKey(context.authorization().getAllowed(), findings);
         if (findings.isEmpty()) {
-            place.prove();
-            inspectBucket(place.described().orElseThrow(place::missing), findings);
+            context.requireBucketExists();
+            inspectBucket(context.describeBucket().orElseThrow(context::bucketMissingError), findings);
         }
         return List.copyOf(findings);
     }
 
     private void inspectKey(B2Allowed allowed, List<TargetFinding> findings) {
-        for (String needed : NEEDED) {
+        for (String needed : REQUIRED_CAPABILITIES) {
             if (!allowed.getCapabilities().contains(needed)) {
                 findings.add(new TargetFinding(Severity.DANGER, "the application key lacks the capability " + needed,
-                        "make a key that has " + String.join(", ", NEEDED)));
+                        "make a key that has " + String.join(", ", REQUIRED_CAPABILITIES)));
             }
         }
         String limit = allowed.getNamePrefix() == null ? "" : allowed.getNamePrefix();
-        if (!place.target().prefix().startsWith(limit)) {
+        if (!context.target().prefix().startsWith(limit)) {
             findings.add(new TargetFinding(Severity.DANGER,
                     "the application key is limited to names that begin with \"" + limit + "\"",
                     "give the target a --prefix under that, or take a key without the limit"));
@@ -55,12 +55,12 @@ final class B2Inspection {
     private void inspectBucket(B2Bucket bucket, List<TargetFinding> findings) {
         if (B2BucketTypes.ALL_PUBLIC.equals(bucket.getBucketType())) {
             findings.add(new TargetFinding(Severity.DANGER,
-                    "bucket " + place.bucket() + " is public, so that anybody can read what is in it",
+                    "bucket " + context.bucket() + " is public, so that anybody can read what is in it",
                     "make the bucket private, or take another one"));
         }
         if (bucket.getLifecycleRules() != null) {
             for (B2LifecycleRule rule : bucket.getLifecycleRules()) {
-                if (mayMeetOurs(rule)) {
+                if (overlapsTargetPrefix(rule)) {
                     inspect(rule, findings);
                 }
             }
@@ -68,13 +68,13 @@ final class B2Inspection {
         inspectLock(bucket, findings);
     }
 
-    private boolean mayMeetOurs(B2LifecycleRule rule) {
-        String ours = place.target().prefix();
+    private boolean overlapsTargetPrefix(B2LifecycleRule rule) {
+        String ours = context.target().prefix();
         return ours.startsWith(rule.getFileNamePrefix()) || rule.getFileNamePrefix().startsWith(ours);
     }
 
     private void inspect(B2LifecycleRule rule, List<TargetFinding> findings) {
-        String name = "the lifecycle rule of bucket " + place.bucket() + " for \"" + rule.getFileNamePrefix() + "\" ";
+        String name = "the lifecycle rule of bucket " + context.bucket() + " for \"" + rule.getFileNamePrefix() + "\" ";
         String remedy = "take our prefix out of the rule, or keep all versions; Spillway removes what is garbage itself";
         if (rule.getDaysFromUploadingToHiding() != null) {
             findings.add(new TargetFinding(Severity.DANGER,
@@ -103,7 +103,7 @@ final class B2Inspection {
             B2BucketFileLockConfiguration lock = bucket.getFileLockConfiguration();
             if (lock != null && lock.getDefaultRetentionMode() != null) {
                 findings.add(new TargetFinding(Severity.NOTE,
-                        "bucket " + place.bucket() + " locks new files (" + lock.getDefaultRetentionMode() + ")",
+                        "bucket " + context.bucket() + " locks new files (" + lock.getDefaultRetentionMode() + ")",
                         "nothing, if it is meant: what Spillway no longer needs is refused and paid for until the lock ends"));
             }
         } catch (B2ForbiddenException _) {

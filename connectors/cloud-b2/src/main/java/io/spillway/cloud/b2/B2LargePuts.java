@@ -30,18 +30,18 @@ final class B2LargePuts {
     /** B2's limit. */
     private static final int MAX_PARTS = 10_000;
 
-    private final B2Place place;
+    private final B2BucketContext context;
     private final B2Uploads uploads;
     private final B2Parts parts;
 
-    B2LargePuts(B2Place place) {
-        this.place = place;
-        this.uploads = new B2Uploads(place);
-        this.parts = new B2Parts(place, uploads);
+    B2LargePuts(B2BucketContext context) {
+        this.context = context;
+        this.uploads = new B2Uploads(context);
+        this.parts = new B2Parts(context, uploads);
     }
 
     /** Parts are as small as for S3: with the 100 MB that B2 recommends, a pack has too few to fill a long line. */
-    static TargetCapabilities.Parts sizes(B2AccountAuthorization service) {
+    static TargetCapabilities.Parts partLimits(B2AccountAuthorization service) {
         long least = service.getAbsoluteMinimumPartSize();
         long part = Math.min(service.getRecommendedPartSize(), Math.max(least, CloudStore.PART_SIZE));
         return new TargetCapabilities.Parts(Math.min(service.getRecommendedPartSize() + 1, 2 * part), part, least,
@@ -49,50 +49,50 @@ final class B2LargePuts {
     }
 
     StoredObject put(CloudKey key, CloudSource source, UploadJournal journal) throws CloudException, IOException {
-        Optional<Begun> begun = begun(key, journal);
+        Optional<EarlierUpload> begun = findEarlierUpload(key, journal);
         PartDigests digests = digests(key, source, partBytes(source, begun), journal);
         Optional<StoredObject> earlier = begun.isPresent()
                 ? resume(key, source, digests, begun.get())
                 : Optional.empty();
         StoredObject stored = earlier.isPresent()
                 ? earlier.get()
-                : finish(begin(key, source.label(), digests, journal), source, digests, Map.of());
+                : finish(startUpload(key, source.label(), digests, journal), source, digests, Map.of());
         journal.clear();
         return stored;
     }
 
     /** The file that an earlier attempt has begun, or finished by a call whose answer was lost. */
-    private record Begun(B2FileVersion file, boolean finished) {}
+    private record EarlierUpload(B2FileVersion file, boolean finished) {}
 
-    private Optional<Begun> begun(CloudKey key, UploadJournal journal) throws CloudException, IOException {
+    private Optional<EarlierUpload> findEarlierUpload(CloudKey key, UploadJournal journal) throws CloudException, IOException {
         Optional<UploadId> recorded = journal.find().filter(upload -> upload.key().equals(key));
         if (recorded.isEmpty()) {
             return Optional.empty();
         }
         Optional<B2FileVersion> unfinished = uploads.find(recorded.get());
         return unfinished.isPresent()
-                ? Optional.of(new Begun(unfinished.get(), false))
-                : finished(recorded.get()).map(file -> new Begun(file, true));
+                ? Optional.of(new EarlierUpload(unfinished.get(), false))
+                : findFinishedFile(recorded.get()).map(file -> new EarlierUpload(file, true));
     }
 
     /** An upload keeps the part size that it began with, which earlier releases chose differently. */
-    private long partBytes(CloudSource source, Optional<Begun> begun) throws CloudException {
-        Optional<Checksum> declared = begun.flatMap(earlier -> PartDigests.declared(earlier.file.getFileInfo()));
+    private long partBytes(CloudSource source, Optional<EarlierUpload> begun) throws CloudException {
+        Optional<Checksum> declared = begun.flatMap(earlier -> PartDigests.parseChecksum(earlier.file.getFileInfo()));
         long wanted = declared.isPresent() && declared.get().coverage() instanceof Checksum.Coverage.Parts(long bytes)
-                && bytes < source.length() ? bytes : sizes(place.authorization()).bytes();
+                && bytes < source.length() ? bytes : partLimits(context.authorization()).bytes();
         return Math.max(wanted, Math.ceilDiv(source.length(), MAX_PARTS));
     }
 
     /** Resumes an earlier upload. Returns empty if that was started for different content. */
-    private Optional<StoredObject> resume(CloudKey key, CloudSource source, PartDigests digests, Begun begun)
+    private Optional<StoredObject> resume(CloudKey key, CloudSource source, PartDigests digests, EarlierUpload begun)
             throws CloudException, IOException {
         if (begun.finished) {
             return Optional.of(StoredFile.of(key, begun.file))
-                    .filter(stored -> stored.evidence().equals(Optional.of(digests.evidence())));
+                    .filter(stored -> stored.evidence().equals(Optional.of(digests.compositeChecksum())));
         }
         UploadId upload = new UploadId(key, begun.file.getFileId());
-        if (StoredFile.info(place.file(key), source.label(), digests.info()).equals(begun.file.getFileInfo())) {
-            return Optional.of(finish(upload, source, digests, partsOf(upload)));
+        if (StoredFile.fileInfo(context.fileName(key), source.label(), digests.fileInfo()).equals(begun.file.getFileInfo())) {
+            return Optional.of(finish(upload, source, digests, listParts(upload)));
         }
         // The upload was started for different content, and its file info is immutable.
         cancel(upload);
@@ -116,13 +116,13 @@ final class B2LargePuts {
         }
     }
 
-    private UploadId begin(CloudKey key, CloudLabel label, PartDigests digests, UploadJournal journal)
+    private UploadId startUpload(CloudKey key, CloudLabel label, PartDigests digests, UploadJournal journal)
             throws CloudException, IOException {
         B2StartLargeFileRequest start = B2StartLargeFileRequest
-                .builder(place.id(), place.file(key), StoredFile.type(label))
-                .setCustomFields(StoredFile.info(place.file(key), label, digests.info())).build();
-        UploadId upload = new UploadId(key, place.call(place.doing("beginning to store", key),
-                B2Exceptions.Effect.NONE, () -> place.client().startLargeFile(start)).getFileId());
+                .builder(context.bucketId(), context.fileName(key), StoredFile.contentType(label))
+                .setCustomFields(StoredFile.fileInfo(context.fileName(key), label, digests.fileInfo())).build();
+        UploadId upload = new UploadId(key, context.call(context.describeOperation("beginning to store", key),
+                B2Exceptions.Effect.NONE, () -> context.client().startLargeFile(start)).getFileId());
         try {
             journal.record(upload);
         } catch (IOException e) {
@@ -132,47 +132,47 @@ final class B2LargePuts {
         return upload;
     }
 
-    private Map<Integer, B2Part> partsOf(UploadId upload) throws CloudException {
-        return place.call(place.doing("resuming", upload.key()), B2Exceptions.Effect.NONE, () -> {
-            Map<Integer, B2Part> there = new HashMap<>();
-            place.client().parts(upload.id()).forEach(part -> there.put(part.getPartNumber(), part));
-            return there;
+    private Map<Integer, B2Part> listParts(UploadId upload) throws CloudException {
+        return context.call(context.describeOperation("resuming", upload.key()), B2Exceptions.Effect.NONE, () -> {
+            Map<Integer, B2Part> uploadedParts = new HashMap<>();
+            context.client().parts(upload.id()).forEach(part -> uploadedParts.put(part.getPartNumber(), part));
+            return uploadedParts;
         });
     }
 
     void cancel(UploadId upload) throws CloudException {
         try {
-            place.call(place.doing("cancelling the upload of", upload.key()), B2Exceptions.Effect.NONE, () -> {
-                place.client().cancelLargeFile(upload.id());
+            context.call(context.describeOperation("cancelling the upload of", upload.key()), B2Exceptions.Effect.NONE, () -> {
+                context.client().cancelLargeFile(upload.id());
                 return upload;
             });
         } catch (CloudException e) {
-            if (!uploads.isOver(upload, e)) {
+            if (!uploads.isNoLongerOpen(upload, e)) {
                 throw e;
             }
         }
     }
 
     /** The service compares our digests of the parts with its own once more. */
-    private StoredObject finish(UploadId upload, CloudSource source, PartDigests digests, Map<Integer, B2Part> there)
+    private StoredObject finish(UploadId upload, CloudSource source, PartDigests digests, Map<Integer, B2Part> uploadedParts)
             throws CloudException, IOException {
-        parts.send(upload, source, digests, there);
-        String doing = place.doing("storing", upload.key());
+        parts.send(upload, source, digests, uploadedParts);
+        String doing = context.describeOperation("storing", upload.key());
         B2FinishLargeFileRequest finish = B2FinishLargeFileRequest.builder(upload.id(), digests.parts()).build();
         B2FileVersion file;
         try {
-            file = place.call(doing, B2Exceptions.Effect.VISIBLE, () -> place.client().finishLargeFile(finish));
+            file = context.call(doing, B2Exceptions.Effect.VISIBLE, () -> context.client().finishLargeFile(finish));
         } catch (CloudException.Refused | CloudException.OutcomeUnknown | CloudException.Unavailable e) {
-            file = finishedAfter(upload, e);
+            file = recoverFailedFinish(upload, e);
         }
-        return StoredFile.proven(doing, upload.key(), file, source.length(), digests.evidence());
+        return StoredFile.verifyUpload(doing, upload.key(), file, source.length(), digests.compositeChecksum());
     }
 
     /** Checks whether a failed finish actually succeeded in an attempt whose response was lost. */
-    private B2FileVersion finishedAfter(UploadId upload, CloudException why) throws CloudException {
+    private B2FileVersion recoverFailedFinish(UploadId upload, CloudException why) throws CloudException {
         Optional<B2FileVersion> file;
         try {
-            file = finished(upload);
+            file = findFinishedFile(upload);
         } catch (CloudException e) {
             why.addSuppressed(e);
             throw new CloudException.OutcomeUnknown(why.getMessage(), why);
@@ -181,10 +181,10 @@ final class B2LargePuts {
     }
 
     /** The file that an upload has become; empty if it has not, or is gone. */
-    private Optional<B2FileVersion> finished(UploadId upload) throws CloudException {
+    private Optional<B2FileVersion> findFinishedFile(UploadId upload) throws CloudException {
         try {
-            return Optional.of(place.call(place.doing("asking for", upload.key()), B2Exceptions.Effect.NONE,
-                    () -> place.client().getFileInfo(upload.id()))).filter(B2Listings::isContent);
+            return Optional.of(context.call(context.describeOperation("asking for", upload.key()), B2Exceptions.Effect.NONE,
+                    () -> context.client().getFileInfo(upload.id()))).filter(B2Listings::isContent);
         } catch (CloudException e) {
             if (e instanceof CloudException.NotFound || B2Exceptions.isBadRequest(e)) {
                 return Optional.empty();

@@ -27,20 +27,20 @@ import io.spillway.cloud.api.UploadJournal.UploadId;
  */
 final class B2Listings {
     /** B2 bills a larger page as several calls. */
-    private static final int MOST_VERSIONS_A_CALL = 1000;
-    private static final int MOST_UPLOADS_A_CALL = 100;
+    private static final int MAX_VERSIONS_PER_CALL = 1000;
+    private static final int MAX_UPLOADS_PER_CALL = 100;
     /**
      * Three extra items are requested: the one at the cursor, one to detect a next page, and one to stop the SDK from
      * prefetching.
      */
-    private static final int BESIDE_THE_PAGE = 3;
+    private static final int EXTRA_ITEMS = 3;
     private static final Comparator<UploadListing.Open> BY_KEY = Comparator
             .comparing((UploadListing.Open open) -> open.upload().key()).thenComparing(open -> open.upload().id());
 
-    private final B2Place place;
+    private final B2BucketContext context;
 
-    B2Listings(B2Place place) {
-        this.place = place;
+    B2Listings(B2BucketContext context) {
+        this.context = context;
     }
 
     /** Whether a version has bytes: no hide marker, no folder, none that is only begun. */
@@ -53,19 +53,19 @@ final class B2Listings {
         return switch (after) {
             case ListCursor.Start _ -> page(prefix, limit, _ -> {}, after);
             case ListCursor.AfterKey key ->
-                page(prefix, limit, ask -> ask.setStartFileName(place.file(key.key())), after);
+                page(prefix, limit, request -> request.setStartFileName(context.fileName(key.key())), after);
             case ListCursor.AfterItem item -> afterItem(prefix, limit, item);
         };
     }
 
     /** If B2 rejects the cursor's version because it was deleted, lists that key again from its start. */
     private Listing afterItem(String prefix, int limit, ListCursor.AfterItem item) throws CloudException {
-        String file = place.file(item.key());
+        String file = context.fileName(item.key());
         try {
-            return page(prefix, limit, ask -> ask.setStart(file, item.id()), item);
+            return page(prefix, limit, request -> request.setStart(file, item.id()), item);
         } catch (CloudException e) {
             if (B2Exceptions.isBadRequest(e)) {
-                return page(prefix, limit, ask -> ask.setStartFileName(file), item);
+                return page(prefix, limit, request -> request.setStartFileName(file), item);
             }
             throw e;
         }
@@ -73,29 +73,29 @@ final class B2Listings {
 
     private Listing page(String prefix, int limit, Consumer<B2ListFileVersionsRequest.Builder> start, ListCursor passed)
             throws CloudException {
-        int most = Math.min(limit, MOST_VERSIONS_A_CALL - BESIDE_THE_PAGE);
-        B2ListFileVersionsRequest.Builder ask = B2ListFileVersionsRequest.builder(place.id())
-                .setPrefix(place.target().prefix() + prefix).setMaxFileCount(most + BESIDE_THE_PAGE);
-        start.accept(ask);
-        return page(place.call("listing the versions of bucket " + place.bucket(), B2Exceptions.Effect.NONE,
-                () -> take(place.client().fileVersions(ask.build()).iterator(), passed, most + 1)), most);
+        int maxItems = Math.min(limit, MAX_VERSIONS_PER_CALL - EXTRA_ITEMS);
+        B2ListFileVersionsRequest.Builder request = B2ListFileVersionsRequest.builder(context.bucketId())
+                .setPrefix(context.target().prefix() + prefix).setMaxFileCount(maxItems + EXTRA_ITEMS);
+        start.accept(request);
+        return page(context.call("listing the versions of bucket " + context.bucket(), B2Exceptions.Effect.NONE,
+                () -> collectItems(context.client().fileVersions(request.build()).iterator(), passed, maxItems + 1)), maxItems);
     }
 
-    private List<Listing.Item> take(Iterator<B2FileVersion> files, ListCursor after, int most) {
+    private List<Listing.Item> collectItems(Iterator<B2FileVersion> files, ListCursor after, int maxItems) {
         List<Listing.Item> items = new ArrayList<>();
-        while (items.size() < most && files.hasNext()) {
+        while (items.size() < maxItems && files.hasNext()) {
             B2FileVersion file = files.next();
-            if (!isPassed(file, after)) {
+            if (!isAtCursor(file, after)) {
                 item(file).ifPresent(items::add);
             }
         }
         return items;
     }
 
-    private boolean isPassed(B2FileVersion file, ListCursor after) {
+    private boolean isAtCursor(B2FileVersion file, ListCursor after) {
         return switch (after) {
             case ListCursor.Start _ -> false;
-            case ListCursor.AfterKey key -> file.getFileName().equals(place.file(key.key()));
+            case ListCursor.AfterKey key -> file.getFileName().equals(context.fileName(key.key()));
             case ListCursor.AfterItem item -> item.id().equals(file.getFileId());
         };
     }
@@ -105,7 +105,7 @@ final class B2Listings {
             return Optional.empty();
         }
         Instant time = Instant.ofEpochMilli(file.getUploadTimestamp());
-        return place.key(file.getFileName()).map(key -> {
+        return context.key(file.getFileName()).map(key -> {
             ExactRef ref = new ExactRef(key, new Generation.Version(file.getFileId()));
             return file.isHide()
                     ? new Listing.Marker(ref, time)
@@ -114,11 +114,11 @@ final class B2Listings {
     }
 
     /** Builds a page. An item beyond the page size means that another page follows. */
-    private static Listing page(List<Listing.Item> items, int most) {
-        if (items.size() <= most) {
+    private static Listing page(List<Listing.Item> items, int maxItems) {
+        if (items.size() <= maxItems) {
             return new Listing(items, Optional.empty());
         }
-        List<Listing.Item> page = items.subList(0, most);
+        List<Listing.Item> page = items.subList(0, maxItems);
         CloudKey cut = items.getLast().key();
         List<Listing.Item> whole = page.stream().filter(item -> !item.key().equals(cut)).toList();
         if (!whole.isEmpty()) {
@@ -138,14 +138,14 @@ final class B2Listings {
     /** Scans all unfinished uploads, and keeps one page of them in key order. */
     UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
         Listing.requireLimit(limit);
-        String bucketId = place.id();
-        TreeSet<UploadListing.Open> first = place.call("listing the uploads of bucket " + place.bucket(),
+        String bucketId = context.bucketId();
+        TreeSet<UploadListing.Open> first = context.call("listing the uploads of bucket " + context.bucket(),
                 B2Exceptions.Effect.NONE, () -> {
                     TreeSet<UploadListing.Open> kept = new TreeSet<>(BY_KEY);
-                    for (B2FileVersion file : place.client().unfinishedLargeFiles(
-                            B2ListUnfinishedLargeFilesRequest.builder(bucketId).setMaxFileCount(MOST_UPLOADS_A_CALL)
-                                    .setNamePrefix(place.target().prefix() + prefix).build())) {
-                        open(file).filter(open -> Listing.isAfter(open.upload(), after)).ifPresent(kept::add);
+                    for (B2FileVersion file : context.client().unfinishedLargeFiles(
+                            B2ListUnfinishedLargeFilesRequest.builder(bucketId).setMaxFileCount(MAX_UPLOADS_PER_CALL)
+                                    .setNamePrefix(context.target().prefix() + prefix).build())) {
+                        toOpenUpload(file).filter(open -> Listing.isAfter(open.upload(), after)).ifPresent(kept::add);
                         if (kept.size() > limit + 1) {
                             kept.pollLast();
                         }
@@ -160,8 +160,8 @@ final class B2Listings {
         return new UploadListing(List.copyOf(first), Optional.of(new ListCursor.AfterItem(last.key(), last.id())));
     }
 
-    private Optional<UploadListing.Open> open(B2FileVersion file) {
-        return place.key(file.getFileName()).map(key -> new UploadListing.Open(new UploadId(key, file.getFileId()),
+    private Optional<UploadListing.Open> toOpenUpload(B2FileVersion file) {
+        return context.key(file.getFileName()).map(key -> new UploadListing.Open(new UploadId(key, file.getFileId()),
                 Instant.ofEpochMilli(file.getUploadTimestamp())));
     }
 }

@@ -24,24 +24,24 @@ import io.spillway.line.Lane;
  * of them used by one upload at a time and thrown away at its first failure.
  */
 final class B2Puts {
-    private final B2Place place;
+    private final B2BucketContext context;
     private final B2LargePuts large;
 
-    B2Puts(B2Place place) {
-        this.place = place;
-        this.large = new B2LargePuts(place);
+    B2Puts(B2BucketContext context) {
+        this.context = context;
+        this.large = new B2LargePuts(context);
     }
 
     StoredObject put(CloudKey key, CloudSource source, PutCondition condition, UploadJournal journal)
             throws CloudException, IOException {
         if (!(condition instanceof PutCondition.Always)) {
-            throw new CloudException.Refused(place.doing("storing", key), "B2 does not support conditional writes");
+            throw new CloudException.Refused(context.describeOperation("storing", key), "B2 does not support conditional writes");
         }
         if (source.length() > B2CloudStore.MAX_OBJECT_BYTES) {
-            throw new CloudException.Refused(place.doing("storing", key),
+            throw new CloudException.Refused(context.describeOperation("storing", key),
                     "it has " + source.length() + " bytes, and B2 takes " + B2CloudStore.MAX_OBJECT_BYTES);
         }
-        return source.length() < B2LargePuts.sizes(place.authorization()).resumableFrom()
+        return source.length() < B2LargePuts.partLimits(context.authorization()).resumableFrom()
                 ? putSmall(key, source)
                 : large.put(key, source, journal);
     }
@@ -53,13 +53,13 @@ final class B2Puts {
     private StoredObject putSmall(CloudKey key, CloudSource source) throws CloudException, IOException {
         SourceStretch stretch = new SourceStretch(key, source, 0, source.length());
         String sha1 = requireDigest(key, source, stretch);
-        SentBytes sent = new SentBytes(stretch, sha1);
+        B2UploadBody sent = new B2UploadBody(stretch, sha1);
         var upload = B2UploadFileRequest
-                .builder(place.id(), place.file(key), StoredFile.type(source.label()), sent)
-                .setCustomFields(StoredFile.info(place.file(key), source.label(), Map.of())).build();
-        try (Lane.Slot slot = place.line().uploads().takeIfLarge(source.length())) {
-            String doing = place.doing("storing", key);
-            return StoredFile.proven(doing, key, slot.send(() -> send(doing, upload, sent)), source.length(),
+                .builder(context.bucketId(), context.fileName(key), StoredFile.contentType(source.label()), sent)
+                .setCustomFields(StoredFile.fileInfo(context.fileName(key), source.label(), Map.of())).build();
+        try (Lane.Slot slot = context.line().uploads().takeIfLarge(source.length())) {
+            String doing = context.describeOperation("storing", key);
+            return StoredFile.verifyUpload(doing, key, slot.send(() -> send(doing, upload, sent)), source.length(),
                     new Checksum(Checksum.Algorithm.SHA1, Checksum.Coverage.WHOLE, sha1));
         } catch (CloudException e) {
             sent.rethrow();
@@ -68,11 +68,11 @@ final class B2Puts {
     }
 
     /** The upload can have taken effect only if the SDK has opened its body. */
-    private B2FileVersion send(String doing, B2UploadFileRequest upload, SentBytes sent) throws CloudException {
+    private B2FileVersion send(String doing, B2UploadFileRequest upload, B2UploadBody sent) throws CloudException {
         try {
-            return place.client().uploadSmallFile(upload);
+            return context.client().uploadSmallFile(upload);
         } catch (B2Exception e) {
-            throw place.translated(doing, sent.opened() ? B2Exceptions.Effect.VISIBLE : B2Exceptions.Effect.NONE, e);
+            throw context.translate(doing, sent.wasOpened() ? B2Exceptions.Effect.VISIBLE : B2Exceptions.Effect.NONE, e);
         }
     }
 

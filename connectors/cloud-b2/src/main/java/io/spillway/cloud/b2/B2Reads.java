@@ -17,10 +17,10 @@ import io.spillway.cloud.api.StoredObject;
 
 /** Opening and describing files: by id where a version is named, by name for the newest. */
 final class B2Reads {
-    private final B2Place place;
+    private final B2BucketContext context;
 
-    B2Reads(B2Place place) {
-        this.place = place;
+    B2Reads(B2BucketContext context) {
+        this.context = context;
     }
 
     CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
@@ -32,36 +32,36 @@ final class B2Reads {
     }
 
     private CloudContent openNewest(CloudKey key, ReadRange range) throws CloudException {
-        var request = B2DownloadByNameRequest.builder(place.bucket(), place.file(key));
-        limit(range, request::setRange);
-        return open(key, range, sink -> place.client().downloadByName(request.build(), sink));
+        var request = B2DownloadByNameRequest.builder(context.bucket(), context.fileName(key));
+        applyRange(range, request::setRange);
+        return open(key, range, sink -> context.client().downloadByName(request.build(), sink));
     }
 
     private CloudContent openVersion(CloudKey key, String id, ReadRange range) throws CloudException {
         var request = B2DownloadByIdRequest.builder(id);
-        limit(range, request::setRange);
-        B2Content content = open(key, range, sink -> place.client().downloadById(request.build(), sink));
+        applyRange(range, request::setRange);
+        B2Content content = open(key, range, sink -> context.client().downloadById(request.build(), sink));
         if (!id.equals(content.headers().getValueOrNull(B2Headers.FILE_ID))
-                || !place.file(key).equals(content.headers().getFileNameOrNull())) {
+                || !context.fileName(key).equals(content.headers().getFileNameOrNull())) {
             content.close();
-            throw new CloudException.NotFound(place.doing("reading", key) + ": version " + id + " is of another file");
+            throw new CloudException.NotFound(context.describeOperation("reading", key) + ": version " + id + " is of another file");
         }
         return content;
     }
 
-    private static void limit(ReadRange range, Consumer<B2ByteRange> setRange) {
+    private static void applyRange(ReadRange range, Consumer<B2ByteRange> setRange) {
         if (range instanceof ReadRange.Part part) {
             setRange.accept(B2ByteRange.between(part.offset(), part.end() - 1));
         }
     }
 
     private B2Content open(CloudKey key, ReadRange range, B2Content.Download download) throws CloudException {
-        String doing = place.doing("reading", key);
+        String doing = context.describeOperation("reading", key);
         B2Content content;
         try {
             content = B2Content.open(doing, download);
         } catch (CloudException e) {
-            throw missing(doing, e);
+            throw classifyNotFound(doing, e);
         }
         try {
             requireRange(doing, range, content);
@@ -88,19 +88,19 @@ final class B2Reads {
     StoredObject stat(CloudRef ref) throws CloudException {
         try {
             return switch (ref.generation()) {
-                case Generation.Newest _ -> newest(ref.key());
-                case Generation.Version version -> version(ref.key(), version.id());
-                case Generation.Tagged tagged -> requireTag(newest(ref.key()), tagged);
+                case Generation.Newest _ -> statNewest(ref.key());
+                case Generation.Version version -> statVersion(ref.key(), version.id());
+                case Generation.Tagged tagged -> requireTag(statNewest(ref.key()), tagged);
             };
         } catch (CloudException e) {
-            throw missing(place.doing("asking for", ref.key()), e);
+            throw classifyNotFound(context.describeOperation("asking for", ref.key()), e);
         }
     }
 
     /** Distinguishes a missing file from a missing bucket. A malformed ID counts as a missing version. */
-    private CloudException missing(String doing, CloudException e) throws CloudException {
+    private CloudException classifyNotFound(String doing, CloudException e) throws CloudException {
         if (e instanceof CloudException.NotFound || B2Exceptions.isBadRequest(e)) {
-            place.prove();
+            context.requireBucketExists();
             return e instanceof CloudException.NotFound
                     ? e
                     : new CloudException.NotFound(doing + ": there is no such version", e);
@@ -116,9 +116,9 @@ final class B2Reads {
         return newest;
     }
 
-    private StoredObject newest(CloudKey key) throws CloudException {
-        B2FileVersion file = place.call(place.doing("asking for", key), B2Exceptions.Effect.NONE,
-                () -> place.client().getFileInfoByName(place.bucket(), place.file(key)));
+    private StoredObject statNewest(CloudKey key) throws CloudException {
+        B2FileVersion file = context.call(context.describeOperation("asking for", key), B2Exceptions.Effect.NONE,
+                () -> context.client().getFileInfoByName(context.bucket(), context.fileName(key)));
         if (file.getFileId() == null) {
             throw new CloudException.Corrupt("the service describes \"" + key + "\" without its file id");
         }
@@ -126,10 +126,10 @@ final class B2Reads {
     }
 
     /** Checks name and type too, because an ID may identify another key's file, an unfinished file or a hide marker. */
-    private StoredObject version(CloudKey key, String id) throws CloudException {
-        String doing = place.doing("asking for", key);
-        B2FileVersion file = place.call(doing, B2Exceptions.Effect.NONE, () -> place.client().getFileInfo(id));
-        if (!file.getFileName().equals(place.file(key)) || !B2Listings.isContent(file)) {
+    private StoredObject statVersion(CloudKey key, String id) throws CloudException {
+        String doing = context.describeOperation("asking for", key);
+        B2FileVersion file = context.call(doing, B2Exceptions.Effect.NONE, () -> context.client().getFileInfo(id));
+        if (!file.getFileName().equals(context.fileName(key)) || !B2Listings.isContent(file)) {
             throw new CloudException.NotFound(doing + ": version " + id + " is none of its objects");
         }
         return StoredFile.of(key, file);

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class B2Removals {
     private static final int THREADS = 8;
 
-    private final B2Place place;
+    private final B2BucketContext context;
 
-    B2Removals(B2Place place) {
-        this.place = place;
+    B2Removals(B2BucketContext context) {
+        this.context = context;
     }
 
     List<Removal> delete(List<ExactRef> refs) throws CloudException {
@@ -29,7 +29,7 @@ final class B2Removals {
             return List.of();
         }
         // A missing file counts as deleted only if the bucket exists.
-        place.id();
+        context.bucketId();
         Batch batch = new Batch();
         if (refs.size() == 1) {
             return List.of(batch.delete(refs.getFirst()));
@@ -43,13 +43,13 @@ final class B2Removals {
         }
         List<Removal> removals = new ArrayList<>();
         for (int i = 0; i < refs.size(); i++) {
-            removals.add(ended(refs.get(i), running.get(i)));
+            removals.add(resultOf(refs.get(i), running.get(i)));
         }
         return removals;
     }
 
     /** Once the thread is interrupted, the pool ends without what it has not begun. */
-    private static Removal ended(ExactRef ref, Future<Removal> removal) {
+    private static Removal resultOf(ExactRef ref, Future<Removal> removal) {
         return switch (removal.state()) {
             case SUCCESS -> removal.resultNow();
             case FAILED -> throw new IllegalStateException("a removal answers, whatever becomes of it",
@@ -67,7 +67,7 @@ final class B2Removals {
             return switch (ref.generation()) {
                 case Generation.Version version -> delete(ref, version.id());
                 case Generation.Tagged _ -> new Removal.Failed(ref, new CloudException.Refused(
-                        place.doing("removing", ref.key()), "the bucket keeps versions; name one by its file id"));
+                        context.describeOperation("removing", ref.key()), "the bucket keeps versions; name one by its file id"));
             };
         }
 
@@ -77,13 +77,13 @@ final class B2Removals {
                 return new Removal.Failed(ref, before);
             }
             try {
-                place.call(place.doing("removing", ref.key()), B2Exceptions.Effect.VISIBLE, () -> {
-                    place.client().deleteFileVersion(place.file(ref.key()), id);
+                context.call(context.describeOperation("removing", ref.key()), B2Exceptions.Effect.VISIBLE, () -> {
+                    context.client().deleteFileVersion(context.fileName(ref.key()), id);
                     return id;
                 });
                 return new Removal.Gone(ref);
             } catch (CloudException.AccessDenied e) {
-                if (B2Exceptions.isOfTheKey(e)) {
+                if (B2Exceptions.isDeniedForKey(e)) {
                     denied.set(e);
                 }
                 return new Removal.Failed(ref, e);

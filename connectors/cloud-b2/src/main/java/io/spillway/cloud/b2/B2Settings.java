@@ -8,18 +8,18 @@ import io.spillway.line.Line;
 /**
  * Client settings, which do not affect the target's identity. B2 determines the part sizes.
  *
- * @param partsAtOnce the maximum concurrent parts of one object, each with its own upload URL
+ * @param maxConcurrentParts the maximum concurrent parts of one object, each with its own upload URL
  */
-public record B2Settings(int partsAtOnce, Limits limits) {
+public record B2Settings(int maxConcurrentParts, Limits limits) {
     /**
      * Timeouts and retry limits.
      *
-     * @param silence the longest wait for the next bytes of a response
+     * @param idleTimeout the longest wait for the next bytes of a response
      * @param attempts the maximum, including the first
-     * @param longestWait the longest delay between attempts; if the service asks for more, the call fails
+     * @param maxRetryDelay the longest delay between attempts; if the service asks for more, the call fails
      * @param connections the size of the connection pool
      */
-    public record Limits(Duration connect, Duration silence, int attempts, Duration longestWait, int connections) {
+    public record Limits(Duration connectTimeout, Duration idleTimeout, int attempts, Duration maxRetryDelay, int connections) {
         /** Four attempts: one may find an old upload URL, and the next one an old account token. */
         public static final Limits DEFAULT = new Limits(Duration.ofSeconds(5), Duration.ofSeconds(30), 4,
                 Duration.ofSeconds(10), Line.CONNECTIONS);
@@ -28,7 +28,7 @@ public record B2Settings(int partsAtOnce, Limits limits) {
             if (attempts < 1 || connections < 1) {
                 throw new IllegalArgumentException("limits: attempts and connections are at least 1");
             }
-            if (connect.toSeconds() < 1 || silence.toSeconds() < 1) {
+            if (connectTimeout.toSeconds() < 1 || idleTimeout.toSeconds() < 1) {
                 throw new IllegalArgumentException("limits: the SDK counts connect and silence in seconds, from 1");
             }
         }
@@ -38,8 +38,8 @@ public record B2Settings(int partsAtOnce, Limits limits) {
     public static final B2Settings DEFAULT = new B2Settings(Lane.MAX_STREAMS, Limits.DEFAULT);
 
     public B2Settings {
-        if (partsAtOnce < 1) {
-            throw new IllegalArgumentException("parts at once: at least 1, not " + partsAtOnce);
+        if (maxConcurrentParts < 1) {
+            throw new IllegalArgumentException("parts at once: at least 1, not " + maxConcurrentParts);
         }
     }
 }

@@ -31,7 +31,7 @@ public final class B2TargetProvider implements TargetProvider {
     private static final String KEY_ID = "applicationKeyId";
     private static final String KEY = "applicationKey";
     /** The SDK's default endpoint. Giving it explicitly must not change the target's identity. */
-    private static final String BACKBLAZE = "https://api.backblazeb2.com";
+    private static final String DEFAULT_ENDPOINT = "https://api.backblazeb2.com";
     /** The names that Backblaze, restic, Kopia and rclone give to the parts of a key. */
     private static final List<Spelling> SPELLINGS = List.of(new Spelling("applicationkeyid", "applicationkey"),
             new Spelling("keyid", "applicationkey"), new Spelling("b2applicationkeyid", "b2applicationkey"),
@@ -86,7 +86,7 @@ public final class B2TargetProvider implements TargetProvider {
         Optional<String> endpoint = request.setting(TargetOptions.ENDPOINT);
         if (endpoint.isPresent()) {
             String url = TargetSettings.endpoint(endpoint.get());
-            if (!url.equals(BACKBLAZE)) {
+            if (!url.equals(DEFAULT_ENDPOINT)) {
                 settings.put(TargetOptions.ENDPOINT, url);
             }
         }
@@ -121,7 +121,7 @@ public final class B2TargetProvider implements TargetProvider {
 
     private static Network network(Map<String, String> settings, TargetCredentials secrets) {
         return NetworkSettings.network(settings, secrets,
-                new TargetSettings(settings).endpoint().orElse(URI.create(BACKBLAZE)));
+                new TargetSettings(settings).endpoint().orElse(URI.create(DEFAULT_ENDPOINT)));
     }
 
     @Override

@@ -44,7 +44,7 @@ final class BoundedHttp implements HttpClientFactory {
     private static final long IDLE_SECONDS = 3;
 
     private final CloseableHttpClient client;
-    private final Bounds bounds;
+    private final TimeLimitedClient bounds;
 
     /** Plain HTTP only where a target asks for it by its address. */
     enum Scheme {
@@ -66,7 +66,7 @@ final class BoundedHttp implements HttpClientFactory {
                 .setKeepAliveStrategy((_, _) -> TimeUnit.SECONDS.toMillis(IDLE_SECONDS))
                 .disableRedirectHandling().disableCookieManagement().disableAuthCaching().evictExpiredConnections()
                 .evictIdleConnections(IDLE_SECONDS, TimeUnit.SECONDS).build();
-        this.bounds = new Bounds(client, limits, scheme);
+        this.bounds = new TimeLimitedClient(client, limits, scheme);
     }
 
     private static SSLConnectionSocketFactory tls(Network network) {
@@ -102,19 +102,19 @@ final class BoundedHttp implements HttpClientFactory {
     }
 
     /** Sets the limits of every request, whatever the SDK has set, and watches its body on the way out. */
-    private static final class Bounds extends CloseableHttpClient {
+    private static final class TimeLimitedClient extends CloseableHttpClient {
         private final CloseableHttpClient client;
         private final RequestConfig limits;
-        private final Duration silence;
+        private final Duration idleTimeout;
         private final Scheme scheme;
 
-        private Bounds(CloseableHttpClient client, B2Settings.Limits limits, Scheme scheme) {
+        private TimeLimitedClient(CloseableHttpClient client, B2Settings.Limits limits, Scheme scheme) {
             this.scheme = scheme;
             this.client = client;
-            this.silence = limits.silence();
+            this.idleTimeout = limits.idleTimeout();
             // Paths must not be normalised, since they may contain double slashes, and bodies must arrive as stored.
-            this.limits = RequestConfig.custom().setConnectTimeout(millis(limits.connect()))
-                    .setConnectionRequestTimeout(millis(limits.silence())).setSocketTimeout(millis(limits.silence()))
+            this.limits = RequestConfig.custom().setConnectTimeout(millis(limits.connectTimeout()))
+                    .setConnectionRequestTimeout(millis(limits.idleTimeout())).setSocketTimeout(millis(limits.idleTimeout()))
                     .setNormalizeUri(false).setContentCompressionEnabled(false).build();
         }
 
@@ -134,12 +134,12 @@ final class BoundedHttp implements HttpClientFactory {
             bounded.setConfig(limits);
             if (bounded instanceof HttpEntityEnclosingRequest sending && sending.getEntity() != null) {
                 // A part is the only upload that B2 can take twice without keeping both.
-                try (StallWatch watch = new StallWatch(bounded::abort, silence,
+                try (StallWatch watch = new StallWatch(bounded::abort, idleTimeout,
                         Lane.currentSlot().filter(_ -> bounded.containsHeader(B2Headers.PART_NUMBER)))) {
                     sending.setEntity(new HttpEntityWrapper(sending.getEntity()) {
                         @Override
                         public void writeTo(OutputStream out) throws IOException {
-                            super.writeTo(watch.over(out));
+                            super.writeTo(watch.wrap(out));
                         }
                     });
                     return client.execute(host, bounded, context);

@@ -20,17 +20,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class BoundedRetry implements B2RetryPolicy {
     /** The calls, by the SDK's names, that each make a file of their own. */
-    private static final Set<String> MAKE_A_FILE = Set.of("b2_upload_file", "b2_start_large_file");
+    private static final Set<String> FILE_CREATING_OPERATIONS = Set.of("b2_upload_file", "b2_start_large_file");
     /** The one call that is a HEAD, whose answers have neither code nor text. */
-    private static final String HEAD = "get_file_info_by_name";
+    private static final String HEAD_OPERATION = "get_file_info_by_name";
     private static final int INTERNAL_ERROR = 500;
 
     private final int attempts;
-    private final Duration longestWait;
+    private final Duration maxRetryDelay;
 
     BoundedRetry(B2Settings.Limits limits) {
         this.attempts = limits.attempts();
-        this.longestWait = limits.longestWait();
+        this.maxRetryDelay = limits.maxRetryDelay();
     }
 
     @Override
@@ -40,12 +40,12 @@ final class BoundedRetry implements B2RetryPolicy {
         if (attemptsSoFar > 1 || !operation.startsWith("b2_upload") || !(e instanceof B2ServiceUnavailableException)) {
             Lane.answered(e.getStatus());
         }
-        boolean again = attemptsSoFar < attempts && !StreamEnd.causes(e) && !isBusy(operation, e)
-                && !(MAKE_A_FILE.contains(operation) && mayHaveBeenCarriedOut(e));
+        boolean again = attemptsSoFar < attempts && !TransferAbortedException.isCauseOf(e) && !isThrottledHead(operation, e)
+                && !(FILE_CREATING_OPERATIONS.contains(operation) && mayHaveBeenCarriedOut(e));
         int seconds = e.getRetryAfterSecondsOrNull() == null
                 ? 1 << (attemptsSoFar - 1)
                 : e.getRetryAfterSecondsOrNull();
-        return again && seconds <= longestWait.toSeconds() ? seconds : null;
+        return again && seconds <= maxRetryDelay.toSeconds() ? seconds : null;
     }
 
     /**
@@ -54,20 +54,20 @@ final class BoundedRetry implements B2RetryPolicy {
      */
     @Override
     public boolean gotRetryableImmediately(String operation, int attemptsSoFar, long tookMillis, B2Exception e) {
-        if (B2Exceptions.LOCKED.equals(e.getCode())) {
+        if (B2Exceptions.FILE_LOCKED_CODE.equals(e.getCode())) {
             return false;
         }
         if (e instanceof B2UnauthorizedException denied
                 && denied.getRequestCategory() != B2UnauthorizedException.RequestCategory.UPLOADING
                 && denied.getCode().equals(B2UnauthorizedException.DEFAULT_CODE)) {
-            return operation.equals(HEAD) && attemptsSoFar < 2;
+            return operation.equals(HEAD_OPERATION) && attemptsSoFar < 2;
         }
         return attemptsSoFar < attempts;
     }
 
     /** The SDK drops Retry-After from HEAD responses, so a throttled HEAD is not retried. */
-    private static boolean isBusy(String operation, B2Exception e) {
-        return operation.equals(HEAD)
+    private static boolean isThrottledHead(String operation, B2Exception e) {
+        return operation.equals(HEAD_OPERATION)
                 && (e instanceof B2TooManyRequestsException || e instanceof B2ServiceUnavailableException);
     }
 

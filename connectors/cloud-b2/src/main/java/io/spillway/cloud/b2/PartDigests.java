@@ -25,8 +25,8 @@ import io.spillway.cloud.api.SourceStretch;
  */
 record PartDigests(long partBytes, List<String> parts, String whole) {
     /** Name of our file info: bytes of a part, a hyphen, SHA-1 of the parts' SHA-1s. */
-    private static final String INFO = "spillway-parts-sha1";
-    private static final String FORM = "([1-9][0-9]{0,9})-([0-9a-f]{40})";
+    private static final String FILE_INFO_NAME = "spillway-parts-sha1";
+    private static final String FILE_INFO_PATTERN = "([1-9][0-9]{0,9})-([0-9a-f]{40})";
 
     PartDigests {
         parts = List.copyOf(parts);
@@ -50,31 +50,31 @@ record PartDigests(long partBytes, List<String> parts, String whole) {
         return new PartDigests(partBytes, parts, whole.hex());
     }
 
-    Checksum evidence() {
+    Checksum compositeChecksum() {
         RunningChecksum ofDigests = RunningChecksum.of(Checksum.Algorithm.SHA1);
         for (String part : parts) {
             byte[] digest = HexFormat.of().parseHex(part);
             ofDigests.update(digest, 0, digest.length);
         }
-        return evidence(partBytes, ofDigests.hex());
+        return compositeChecksum(partBytes, ofDigests.hex());
     }
 
-    private static Checksum evidence(long partBytes, String hex) {
+    private static Checksum compositeChecksum(long partBytes, String hex) {
         return new Checksum(Checksum.Algorithm.SHA1, new Checksum.Coverage.Parts(partBytes), hex);
     }
 
     /** Returns the file info with which the upload is started. */
-    Map<String, String> info() {
-        return Map.of(B2Headers.LARGE_FILE_SHA1_INFO_NAME, whole, INFO, partBytes + "-" + evidence().hex());
+    Map<String, String> fileInfo() {
+        return Map.of(B2Headers.LARGE_FILE_SHA1_INFO_NAME, whole, FILE_INFO_NAME, partBytes + "-" + compositeChecksum().hex());
     }
 
     /** Parses the composite checksum from file info; empty if Spillway did not write the file. */
-    static Optional<Checksum> declared(Map<String, String> info) {
-        String text = info.getOrDefault(INFO, "");
-        if (!text.matches(FORM)) {
+    static Optional<Checksum> parseChecksum(Map<String, String> info) {
+        String text = info.getOrDefault(FILE_INFO_NAME, "");
+        if (!text.matches(FILE_INFO_PATTERN)) {
             return Optional.empty();
         }
         int hyphen = text.indexOf('-');
-        return Optional.of(evidence(Long.parseLong(text.substring(0, hyphen)), text.substring(hyphen + 1)));
+        return Optional.of(compositeChecksum(Long.parseLong(text.substring(0, hyphen)), text.substring(hyphen + 1)));
     }
 }

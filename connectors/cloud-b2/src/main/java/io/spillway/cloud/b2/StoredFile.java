@@ -24,23 +24,23 @@ import org.jspecify.annotations.Nullable;
 final class StoredFile {
     private static final String SHA1 = "[0-9a-f]{40}";
     /** B2 reserves file info names with this prefix. */
-    private static final String RESERVED = "b2-";
-    private static final int MOST_INFO = 10;
+    private static final String RESERVED_PREFIX = "b2-";
+    private static final int MAX_INFO_ENTRIES = 10;
     /**
      * The budget for a file's name, type and info. B2 allows 7,000 bytes of headers, but only 2,048 in buckets with
      * locks or encryption, and a key may be unable to check for those.
      */
-    private static final int MOST_HEADER_BYTES = 1750;
+    private static final int MAX_HEADER_BYTES = 1750;
     /** "X-Bz-Info-", and what separates headers. */
-    private static final int HEADER_FRAME = 14;
+    private static final int HEADER_OVERHEAD_BYTES = 14;
 
-    private static final CloudLabel.Room TYPE_ALONE = new CloudLabel.Room(0, 0, 0, StoredFile::headerBytes);
+    private static final CloudLabel.Room CONTENT_TYPE_ONLY = new CloudLabel.Room(0, 0, 0, StoredFile::headerBytes);
 
     private StoredFile() {}
 
     static StoredObject of(CloudKey key, B2FileVersion file) {
         return new StoredObject(key, Optional.of(file.getFileId()), file.getFileId(), file.getContentLength(),
-                evidence(file), Instant.ofEpochMilli(file.getUploadTimestamp()),
+                checksumOf(file), Instant.ofEpochMilli(file.getUploadTimestamp()),
                 Optional.ofNullable(file.getFileInfo()).map(info -> info.get(CloudLabel.MARK)), lockedUntil(file));
     }
 
@@ -63,19 +63,19 @@ final class StoredFile {
      * @param file the file name
      * @param own the mandatory entries
      */
-    static Map<String, String> info(String file, CloudLabel label, Map<String, String> own) {
+    static Map<String, String> fileInfo(String file, CloudLabel label, Map<String, String> own) {
         int used = headerBytes("", file)
                 + own.entrySet().stream().mapToInt(pair -> headerBytes(pair.getKey(), pair.getValue())).sum();
-        CloudLabel fitting = label.within(new CloudLabel.Room(MOST_INFO - own.size(), MOST_HEADER_BYTES,
-                MOST_HEADER_BYTES - used, StoredFile::headerBytes));
+        CloudLabel fitting = label.within(new CloudLabel.Room(MAX_INFO_ENTRIES - own.size(), MAX_HEADER_BYTES,
+                MAX_HEADER_BYTES - used, StoredFile::headerBytes));
         Map<String, String> info = new HashMap<>(own);
         fitting.headers().forEach((name, value) -> {
             if (!name.equals(CloudLabel.CONTENT_TYPE)) {
-                info.put(RESERVED + name, value);
+                info.put(RESERVED_PREFIX + name, value);
             }
         });
         fitting.pairs().forEach((name, value) -> {
-            if (!name.startsWith(RESERVED)) {
+            if (!name.startsWith(RESERVED_PREFIX)) {
                 info.putIfAbsent(name, value);
             }
         });
@@ -83,15 +83,15 @@ final class StoredFile {
     }
 
     private static int headerBytes(String name, String value) {
-        return HEADER_FRAME + name.length() + B2StringUtil.percentEncode(value).length();
+        return HEADER_OVERHEAD_BYTES + name.length() + B2StringUtil.percentEncode(value).length();
     }
 
-    static String type(CloudLabel label) {
-        return label.within(TYPE_ALONE).headers().getOrDefault(CloudLabel.CONTENT_TYPE, "application/octet-stream");
+    static String contentType(CloudLabel label) {
+        return label.within(CONTENT_TYPE_ONLY).headers().getOrDefault(CloudLabel.CONTENT_TYPE, "application/octet-stream");
     }
 
     /** Converts the file's metadata, and throws unless its length and checksum match the upload. */
-    static StoredObject proven(String doing, CloudKey key, B2FileVersion file, long length, Checksum sent)
+    static StoredObject verifyUpload(String doing, CloudKey key, B2FileVersion file, long length, Checksum sent)
             throws CloudException {
         StoredObject stored = of(key, file);
         if (stored.length() != length || !stored.evidence().equals(Optional.of(sent))) {
@@ -103,13 +103,13 @@ final class StoredFile {
     }
 
     /** Returns a small file's SHA-1, or the composite checksum of a large file that Spillway uploaded. */
-    private static Optional<Checksum> evidence(B2FileVersion file) {
-        return whole(file.getContentSha1())
-                .or(() -> file.getFileInfo() == null ? Optional.empty() : PartDigests.declared(file.getFileInfo()));
+    private static Optional<Checksum> checksumOf(B2FileVersion file) {
+        return parseSha1(file.getContentSha1())
+                .or(() -> file.getFileInfo() == null ? Optional.empty() : PartDigests.parseChecksum(file.getFileInfo()));
     }
 
     /** B2 writes "none" for a file of parts, and "unverified:" before a digest that nobody has compared. */
-    private static Optional<Checksum> whole(@Nullable String sha1) {
+    private static Optional<Checksum> parseSha1(@Nullable String sha1) {
         return Optional.ofNullable(sha1).filter(hex -> hex.matches(SHA1))
                 .map(hex -> new Checksum(Checksum.Algorithm.SHA1, Checksum.Coverage.WHOLE, hex));
     }

@@ -41,7 +41,7 @@ final class B2ExceptionsTest {
             "500,internal_error,oops,OutcomeUnknown,500", "502,bad_gateway,oops,OutcomeUnknown,502",
             "418,teapot,no,Refused,418"})
     void anAnswerMeansOneThing(int status, String code, String text, String expected, String words) {
-        CloudException translated = B2Exceptions.translated(DOING, Effect.VISIBLE,
+        CloudException translated = B2Exceptions.translate(DOING, Effect.VISIBLE,
                 B2Exception.create(code, status, null, text));
         assertThat(translated.getClass().getSimpleName()).isEqualTo(expected);
         assertThat(translated).hasMessageContaining(DOING).hasMessageContaining(words);
@@ -49,16 +49,16 @@ final class B2ExceptionsTest {
 
     @Test
     void aFailureOfACallThatChangesNothingIsNoUnknownOutcome() {
-        assertThat(B2Exceptions.translated(DOING, Effect.NONE, B2Exception.create("internal_error", 500, null, "oops")))
+        assertThat(B2Exceptions.translate(DOING, Effect.NONE, B2Exception.create("internal_error", 500, null, "oops")))
                 .isInstanceOf(CloudException.Unavailable.class);
-        assertThat(B2Exceptions.translated(DOING, Effect.NONE, new B2NetworkTimeoutException("t", null, "silence")))
+        assertThat(B2Exceptions.translate(DOING, Effect.NONE, new B2NetworkTimeoutException("t", null, "silence")))
                 .isInstanceOf(CloudException.Unavailable.class);
     }
 
     /** A lock forbids no reads; and an answer to HEAD has no code. */
     @Test
     void aReadThatIsForbiddenIsForACap() {
-        assertThat(B2Exceptions.translated(DOING, Effect.NONE, B2Exception.create(null, 403, null, "")))
+        assertThat(B2Exceptions.translate(DOING, Effect.NONE, B2Exception.create(null, 403, null, "")))
                 .isInstanceOf(CloudException.Refused.class).hasMessageContaining("Caps & Alerts");
     }
 
@@ -72,23 +72,23 @@ final class B2ExceptionsTest {
     }
 
     private static CloudException bad(String code, String text) {
-        return B2Exceptions.translated(DOING, Effect.VISIBLE, B2Exception.create(code, 400, null, text));
+        return B2Exceptions.translate(DOING, Effect.VISIBLE, B2Exception.create(code, 400, null, text));
     }
 
     @Test
     void noAnswerIsAnUnknownOutcomeUnlessNothingWasSent() {
-        assertThat(B2Exceptions.translated(DOING, Effect.VISIBLE, new B2NetworkTimeoutException("t", null, "silence")))
+        assertThat(B2Exceptions.translate(DOING, Effect.VISIBLE, new B2NetworkTimeoutException("t", null, "silence")))
                 .isInstanceOf(CloudException.OutcomeUnknown.class);
-        assertThat(B2Exceptions.translated(DOING, Effect.VISIBLE, new B2ConnectFailedException("c", null, "refused")))
+        assertThat(B2Exceptions.translate(DOING, Effect.VISIBLE, new B2ConnectFailedException("c", null, "refused")))
                 .isInstanceOf(CloudException.Unavailable.class);
-        assertThat(B2Exceptions.translated(DOING, Effect.VISIBLE, new B2LocalException("parsing_failed", "no JSON")))
+        assertThat(B2Exceptions.translate(DOING, Effect.VISIBLE, new B2LocalException("parsing_failed", "no JSON")))
                 .isInstanceOf(CloudException.OutcomeUnknown.class);
     }
 
     @ParameterizedTest
     @CsvSource({"7,7", "3600,3600", "99999,3600", ",30", "-1,30"})
     void theServiceSaysHowLongToWaitWithinAnHour(Integer said, long seconds) {
-        CloudException translated = B2Exceptions.translated(DOING, Effect.VISIBLE,
+        CloudException translated = B2Exceptions.translate(DOING, Effect.VISIBLE,
                 B2Exception.create("service_unavailable", 503, said, "busy"));
         assertThat(((CloudException.Unavailable) translated).retryAfter()).isEqualTo(Duration.ofSeconds(seconds));
     }

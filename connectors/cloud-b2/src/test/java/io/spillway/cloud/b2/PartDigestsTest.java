@@ -25,7 +25,7 @@ final class PartDigestsTest {
         CloudSource source = new PatternSource(250, 1);
         PartDigests digests = PartDigests.of(KEY, source, 100);
         assertThat(digests.parts()).hasSize(3);
-        assertThat(digests.evidence()).isEqualTo(ChecksumCalculation.like(digests.evidence(), source));
+        assertThat(digests.compositeChecksum()).isEqualTo(ChecksumCalculation.like(digests.compositeChecksum(), source));
         Checksum whole = new Checksum(Checksum.Algorithm.SHA1, Checksum.Coverage.WHOLE, digests.whole());
         assertThat(whole).isEqualTo(ChecksumCalculation.like(whole, source));
     }
@@ -33,16 +33,16 @@ final class PartDigestsTest {
     @Test
     void theInfoOfAFileSaysItAgain() throws Exception {
         PartDigests digests = PartDigests.of(KEY, new PatternSource(250, 2), 100);
-        assertThat(digests.info()).containsEntry("large_file_sha1", digests.whole());
-        assertThat(PartDigests.declared(digests.info())).contains(digests.evidence());
+        assertThat(digests.fileInfo()).containsEntry("large_file_sha1", digests.whole());
+        assertThat(PartDigests.parseChecksum(digests.fileInfo())).contains(digests.compositeChecksum());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "100", "0-0123456789012345678901234567890123456789", "100-0123",
             "100-012345678901234567890123456789012345678X", "99999999999-0123456789012345678901234567890123456789"})
     void infoOfAnotherFormIsNoEvidence(String info) {
-        assertThat(PartDigests.declared(Map.of("spillway-parts-sha1", info))).isEmpty();
-        assertThat(PartDigests.declared(Map.of())).isEmpty();
+        assertThat(PartDigests.parseChecksum(Map.of("spillway-parts-sha1", info))).isEmpty();
+        assertThat(PartDigests.parseChecksum(Map.of())).isEmpty();
     }
 
     @Test

@@ -23,7 +23,7 @@ final class StoredFileTest {
     private static Map<String, String> info(String file, int valueLength) {
         Map<String, String> headers = CloudLabel.HEADERS.stream()
                 .collect(Collectors.toMap(name -> name, _ -> "x y".repeat(valueLength / 3)));
-        return StoredFile.info(file, new CloudLabel(Optional.of("who"), headers,
+        return StoredFile.fileInfo(file, new CloudLabel(Optional.of("who"), headers,
                 Map.of("a", "%".repeat(valueLength), "b", "b")), OWN);
     }
 

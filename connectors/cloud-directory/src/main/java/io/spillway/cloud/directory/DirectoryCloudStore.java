@@ -74,8 +74,8 @@ public final class DirectoryCloudStore implements CloudStore {
      * Creates the folder and its identity file if necessary, and returns its ID. Call it only when an operator adds a
      * target.
      */
-    public static String mark(Path root) throws IOException {
-        return TargetFolder.mark(root);
+    public static String initializeTarget(Path root) throws IOException {
+        return TargetFolder.initializeTarget(root);
     }
 
     /** The id of a folder that is a target; empty if it is none. Changes nothing. */
@@ -95,7 +95,7 @@ public final class DirectoryCloudStore implements CloudStore {
 
     @Override
     public List<TargetFinding> inspect() throws CloudException {
-        folder.prove();
+        folder.verifyIdentity();
         return List.of();
     }
 
@@ -116,31 +116,31 @@ public final class DirectoryCloudStore implements CloudStore {
     @Override
     public StoredObject stat(CloudRef ref) throws CloudException {
         try (ObjectFile file = ObjectFile.open(folder, ref, path(ref.key()))) {
-            return file.proven();
+            return file.verifyAndDescribe();
         }
     }
 
     @Override
     public StoredObject recorded(CloudRef ref) throws CloudException {
         try (ObjectFile file = ObjectFile.open(folder, ref, path(ref.key()))) {
-            return file.written();
+            return file.describeFromTrailer();
         }
     }
 
     @Override
     public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
         Listing.requireLimit(limit);
-        folder.prove();
+        folder.verifyIdentity();
         try {
-            String behind = FolderListing.behind(target.prefix(), after);
+            String behind = FolderListing.startAfter(target.prefix(), after);
             List<Listing.Item> items = new ArrayList<>();
             boolean truncated = true;
             // A page whose files have all vanished, or have no valid keys, gives no cursor and must not end the listing.
             while (truncated && items.isEmpty()) {
-                List<FolderListing.Found> found = new FolderListing(target.prefix() + prefix, behind, limit + 1)
-                        .below(folder.root());
+                List<FolderListing.ListedFile> found = new FolderListing(target.prefix() + prefix, behind, limit + 1)
+                        .scan(folder.root());
                 truncated = found.size() > limit;
-                for (FolderListing.Found file : found.subList(0, Math.min(limit, found.size()))) {
+                for (FolderListing.ListedFile file : found.subList(0, Math.min(limit, found.size()))) {
                     item(file).ifPresent(items::add);
                     behind = file.key();
                 }
@@ -148,11 +148,11 @@ public final class DirectoryCloudStore implements CloudStore {
             return new Listing(items,
                     truncated ? Optional.of(new ListCursor.AfterKey(items.getLast().key())) : Optional.empty());
         } catch (IOException e) {
-            throw DirectoryExceptions.of("listing " + folder.root(), e);
+            throw DirectoryExceptions.translate("listing " + folder.root(), e);
         }
     }
 
-    private Optional<Listing.Item> item(FolderListing.Found found) throws IOException {
+    private Optional<Listing.Item> item(FolderListing.ListedFile found) throws IOException {
         Optional<CloudKey> key = KeyPath.key(found.key().substring(KeyPath.bytes(target.prefix()).length()));
         if (key.isEmpty()) {
             return Optional.empty();
@@ -161,7 +161,7 @@ public final class DirectoryCloudStore implements CloudStore {
             Optional<Trailer> trailer = Trailer.read(file);
             return Optional.of(new Listing.Stored(
                     new ExactRef(key.get(),
-                            new Generation.Tagged(trailer.map(Trailer::writeId).orElse(ObjectFile.DAMAGED))),
+                            new Generation.Tagged(trailer.map(Trailer::writeId).orElse(ObjectFile.DAMAGED_ETAG))),
                     trailer.isPresent() ? trailer.get().length() : Math.max(0, file.size() - Trailer.BYTES),
                     Files.getLastModifiedTime(found.file()).toInstant()));
         } catch (NoSuchFileException _) {
@@ -172,11 +172,11 @@ public final class DirectoryCloudStore implements CloudStore {
     @Override
     public UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
         Listing.requireLimit(limit);
-        folder.prove();
+        folder.verifyIdentity();
         try {
-            return PageLimit.page(uploads.open(), prefix, after, limit);
+            return UploadPaging.page(uploads.listUploads(), prefix, after, limit);
         } catch (IOException e) {
-            throw DirectoryExceptions.of("listing the uploads of " + folder.root(), e);
+            throw DirectoryExceptions.translate("listing the uploads of " + folder.root(), e);
         }
     }
 
@@ -193,7 +193,7 @@ public final class DirectoryCloudStore implements CloudStore {
         if (refs.size() > MAX_DELETES) {
             throw new IllegalArgumentException(refs.size() + " removals in one call; " + MAX_DELETES + " at most");
         }
-        folder.prove();
+        folder.verifyIdentity();
         List<Removal> removals = new ArrayList<>();
         for (ExactRef ref : refs) {
             removals.add(delete(ref));
@@ -203,20 +203,20 @@ public final class DirectoryCloudStore implements CloudStore {
 
     private Removal delete(ExactRef ref) {
         try {
-            return folder.locked(() -> switch (ref.generation()) {
+            return folder.withLock(() -> switch (ref.generation()) {
                 case Generation.Tagged tagged -> deleteTagged(ref, tagged.etag());
                 case Generation.Version _ -> new Removal.Failed(ref, new CloudException.Refused(
                         "removing \"" + ref.key() + "\"", "a folder has no versions; name it by its entity tag"));
             });
         } catch (IOException e) {
-            return new Removal.Failed(ref, DirectoryExceptions.of("removing \"" + ref.key() + "\"", e));
+            return new Removal.Failed(ref, DirectoryExceptions.translate("removing \"" + ref.key() + "\"", e));
         } catch (CloudException e) {
             return new Removal.Failed(ref, e);
         }
     }
 
     private Removal deleteTagged(ExactRef ref, String etag) throws IOException, CloudException {
-        folder.prove();
+        folder.verifyIdentity();
         Path file = path(ref.key());
         Optional<String> found = ObjectFile.etag(file);
         if (found.isPresent() && !found.get().equals(etag)) {
@@ -231,11 +231,11 @@ public final class DirectoryCloudStore implements CloudStore {
 
     @Override
     public void cancel(UploadId upload) throws CloudException {
-        folder.prove();
+        folder.verifyIdentity();
         try {
             uploads.cancel(upload);
         } catch (IOException e) {
-            throw DirectoryExceptions.of("cancelling the upload of \"" + upload.key() + "\"", e);
+            throw DirectoryExceptions.translate("cancelling the upload of \"" + upload.key() + "\"", e);
         }
     }
 
@@ -251,7 +251,7 @@ public final class DirectoryCloudStore implements CloudStore {
             FileStore disk = Files.getFileStore(folder.root());
             return Optional.of(new Room(disk.getUsableSpace(), disk.getTotalSpace()));
         } catch (IOException e) {
-            throw DirectoryExceptions.of("checking the free space of " + folder.root(), e);
+            throw DirectoryExceptions.translate("checking the free space of " + folder.root(), e);
         }
     }
 

@@ -16,7 +16,7 @@ final class DirectoryExceptions {
     private DirectoryExceptions() {}
 
     /** Translates an error, assuming that nothing changed unless it is an {@link AfterChangeException}. */
-    static CloudException of(String doing, IOException e) {
+    static CloudException translate(String doing, IOException e) {
         if (e instanceof AfterChangeException) {
             return new CloudException.OutcomeUnknown(doing + ": " + e.getMessage()
                     + "; a power cut may undo it: look at the disk or the mount", e);
@@ -29,10 +29,10 @@ final class DirectoryExceptions {
         if (reason.contains("read-only file system")) {
             return new CloudException.Refused(doing, "the file system is mounted read-only", e);
         }
-        if (e instanceof UnlinkableException) {
+        if (e instanceof HardLinksUnsupportedException) {
             return new CloudException.Refused(doing, "the file system has no hard links; take one that has", e);
         }
-        if (full(reason)) {
+        if (isOutOfSpace(reason)) {
             return new CloudException.Unavailable(doing + ": the file system is full; free some space", RETRY_AFTER,
                     e);
         }
@@ -40,12 +40,12 @@ final class DirectoryExceptions {
     }
 
     /** Marks an unexplained rename or link error as one that may have taken effect. */
-    static IOException naming(IOException e) {
-        boolean unclear = of("", e) instanceof CloudException.Unavailable && !full(reason(e));
+    static IOException classifyRenameError(IOException e) {
+        boolean unclear = translate("", e) instanceof CloudException.Unavailable && !isOutOfSpace(reason(e));
         return unclear ? new AfterChangeException("the file system failed during a rename or link", e) : e;
     }
 
-    private static boolean full(String reason) {
+    private static boolean isOutOfSpace(String reason) {
         return reason.contains("no space left") || reason.contains("quota exceeded");
     }
 
@@ -61,8 +61,8 @@ final class DirectoryExceptions {
         }
     }
 
-    static final class UnlinkableException extends IOException {
-        UnlinkableException(Throwable cause) {
+    static final class HardLinksUnsupportedException extends IOException {
+        HardLinksUnsupportedException(Throwable cause) {
             super(cause);
         }
     }

@@ -35,7 +35,7 @@ final class DirectoryPut {
 
     StoredObject put(CloudKey key, Path to, CloudSource source, PutCondition condition, UploadJournal journal)
             throws CloudException, IOException {
-        folder.prove();
+        folder.verifyIdentity();
         return source.length() < resumableFrom
                 ? putSmall(key, to, source, condition)
                 : putLarge(key, to, source, condition, journal);
@@ -43,15 +43,15 @@ final class DirectoryPut {
 
     private StoredObject putSmall(CloudKey key, Path to, CloudSource source, PutCondition condition)
             throws CloudException, IOException {
-        UploadId upload = begin(key);
+        UploadId upload = startUpload(key);
         StoredObject stored;
         try {
             stored = store(upload, to, source, condition);
         } catch (CloudException | IOException | RuntimeException e) {
-            end(upload);
+            discardQuietly(upload);
             throw e;
         }
-        endOf(stored, upload);
+        cleanUpAfterSuccess(stored, upload);
         return stored;
     }
 
@@ -60,12 +60,12 @@ final class DirectoryPut {
         UploadId upload = resumeOrBegin(key, to, journal);
         try {
             StoredObject stored = store(upload, to, source, condition);
-            endOf(stored, upload);
+            cleanUpAfterSuccess(stored, upload);
             journal.clear();
             return stored;
         } catch (CorruptSourceException | CloudException.PreconditionFailed e) {
             // Resuming this upload could never succeed.
-            end(upload);
+            discardQuietly(upload);
             journal.clear();
             throw e;
         }
@@ -73,60 +73,60 @@ final class DirectoryPut {
 
     private UploadId resumeOrBegin(CloudKey key, Path to, UploadJournal journal) throws CloudException, IOException {
         Optional<UploadId> earlier = journal.find();
-        if (earlier.isPresent() && earlier.get().key().equals(key) && stands(earlier.get())) {
-            if (!isNamed(earlier.get(), to)) {
+        if (earlier.isPresent() && earlier.get().key().equals(key) && uploadExists(earlier.get())) {
+            if (!isPublished(earlier.get(), to)) {
                 return earlier.get();
             }
-            end(earlier.get());
+            discardQuietly(earlier.get());
         }
-        UploadId upload = begin(key);
+        UploadId upload = startUpload(key);
         try {
             journal.record(upload);
         } catch (IOException e) {
-            end(upload);
+            discardQuietly(upload);
             throw e;
         }
         return upload;
     }
 
-    private UploadId begin(CloudKey key) throws CloudException {
+    private UploadId startUpload(CloudKey key) throws CloudException {
         try {
             return uploads.begin(key);
         } catch (IOException e) {
-            throw failed(key, e);
+            throw translate(key, e);
         }
     }
 
-    private boolean stands(UploadId upload) throws CloudException {
+    private boolean uploadExists(UploadId upload) throws CloudException {
         try {
-            return uploads.stands(upload);
+            return uploads.exists(upload);
         } catch (IOException e) {
-            throw failed(upload.key(), e);
+            throw translate(upload.key(), e);
         }
     }
 
     /** After a crash that follows the link, the staged file is the live object and must not be written. */
-    private static boolean isNamed(UploadId upload, Path to) throws CloudException {
+    private static boolean isPublished(UploadId upload, Path to) throws CloudException {
         try {
             return ObjectFile.etag(to).equals(Optional.of(upload.id()));
         } catch (IOException e) {
-            throw DirectoryExceptions.of("looking for \"" + upload.key() + "\"", e);
+            throw DirectoryExceptions.translate("looking for \"" + upload.key() + "\"", e);
         }
     }
 
     /** Discards an upload. Any remains are still listed, for the caller to cancel or resume. */
-    private void end(UploadId upload) {
+    private void discardQuietly(UploadId upload) {
         try {
-            uploads.end(upload);
+            uploads.deleteFiles(upload);
         } catch (IOException _) {
             // The leftovers are handled like those of a crash.
         }
     }
 
     /** Removes a successful put's staging files. A failure is reported, because the caller would not look for them. */
-    private void endOf(StoredObject stored, UploadId upload) throws CloudException {
+    private void cleanUpAfterSuccess(StoredObject stored, UploadId upload) throws CloudException {
         try {
-            uploads.end(upload);
+            uploads.deleteFiles(upload);
         } catch (IOException e) {
             throw new CloudException.OutcomeUnknown("\"" + stored.key() + "\" was written, but its upload in "
                     + folder.uploads() + " could not be removed: " + e.getMessage(), e);
@@ -135,16 +135,16 @@ final class DirectoryPut {
 
     private StoredObject store(UploadId upload, Path to, CloudSource source, PutCondition condition)
             throws CloudException, IOException {
-        Path staged = uploads.bytes(upload);
+        Path staged = uploads.dataFile(upload);
         StagedWrite.run(upload, source, staged);
         StoredObject stored;
         try (ObjectFile file = ObjectFile.open(folder, CloudRef.newest(upload.key()), staged)) {
-            stored = file.written();
+            stored = file.describeFromTrailer();
         }
         try {
-            folder.locked(() -> publish(upload.key(), staged, to, condition));
+            folder.withLock(() -> publish(upload.key(), staged, to, condition));
         } catch (IOException e) {
-            throw failed(upload.key(), e);
+            throw translate(upload.key(), e);
         }
         try {
             TargetFolder.sync(folderOf(to));
@@ -157,7 +157,7 @@ final class DirectoryPut {
 
     private Path publish(CloudKey key, Path staged, Path to, PutCondition condition)
             throws IOException, CloudException {
-        folder.prove();
+        folder.verifyIdentity();
         TargetFolder.makeFolders(folderOf(to));
         switch (condition) {
             case PutCondition.Always _ -> TargetFolder.replace(staged, to);
@@ -180,12 +180,12 @@ final class DirectoryPut {
         } catch (FileAlreadyExistsException e) {
             throw new CloudException.PreconditionFailed("there is a \"" + key + "\" already", e);
         } catch (UnsupportedOperationException e) {
-            throw new DirectoryExceptions.UnlinkableException(e);
+            throw new DirectoryExceptions.HardLinksUnsupportedException(e);
         } catch (FileSystemException e) {
             if ("Operation not permitted".equals(e.getReason()) || "Operation not supported".equals(e.getReason())) {
-                throw new DirectoryExceptions.UnlinkableException(e);
+                throw new DirectoryExceptions.HardLinksUnsupportedException(e);
             }
-            throw DirectoryExceptions.naming(e);
+            throw DirectoryExceptions.classifyRenameError(e);
         }
     }
 
@@ -193,7 +193,7 @@ final class DirectoryPut {
         return Objects.requireNonNull(file.getParent());
     }
 
-    private CloudException failed(CloudKey key, IOException e) {
-        return DirectoryExceptions.of("storing \"" + key + "\" in " + folder.root(), e);
+    private CloudException translate(CloudKey key, IOException e) {
+        return DirectoryExceptions.translate("storing \"" + key + "\" in " + folder.root(), e);
     }
 }

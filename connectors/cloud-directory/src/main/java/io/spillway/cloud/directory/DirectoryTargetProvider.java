@@ -55,7 +55,7 @@ public final class DirectoryTargetProvider implements TargetProvider {
     public Mount mount(Map<String, String> settings) {
         DirectoryTarget target = target(settings);
         try {
-            return timed(target.root(), () -> DirectoryCloudStore.idOf(target.root())).equals(Optional.of(target.id()))
+            return callWithTimeout(target.root(), () -> DirectoryCloudStore.idOf(target.root())).equals(Optional.of(target.id()))
                     ? Mount.USABLE
                     : Mount.MISSING;
         } catch (AccessDeniedException _) {
@@ -67,7 +67,7 @@ public final class DirectoryTargetProvider implements TargetProvider {
 
     @Override
     public Map<String, String> settings(TargetOptions request) throws InvalidTargetException {
-        return settings(request, DirectoryCloudStore::mark);
+        return settings(request, DirectoryCloudStore::initializeTarget);
     }
 
     /** Writes nothing, so that an empty mount point never becomes a target in place of the unmounted one. */
@@ -79,11 +79,11 @@ public final class DirectoryTargetProvider implements TargetProvider {
 
     /** Finds or makes the id that a folder has as a target. */
     @FunctionalInterface
-    private interface Marking {
+    private interface IdResolver {
         String idOf(Path path) throws IOException;
     }
 
-    private Map<String, String> settings(TargetOptions request, Marking marking) throws InvalidTargetException {
+    private Map<String, String> settings(TargetOptions request, IdResolver marking) throws InvalidTargetException {
         if (!request.credentials().isEmpty()) {
             throw new InvalidTargetException("a target of type directory takes no --credentials; leave them out").forOption("credentials");
         }
@@ -97,7 +97,7 @@ public final class DirectoryTargetProvider implements TargetProvider {
             // A prefix that is not legal is refused before the folder is made.
             var _ = new DirectoryTarget(path, "", request.prefix());
             Map<String, String> settings = new HashMap<>(Map.of(TargetOptions.PATH, path.toString(), ID,
-                    timed(path, () -> marking.idOf(path)), TargetOptions.PREFIX, request.prefix()));
+                    callWithTimeout(path, () -> marking.idOf(path)), TargetOptions.PREFIX, request.prefix()));
             target(settings);
             return settings;
         } catch (IOException e) {
@@ -126,7 +126,7 @@ public final class DirectoryTargetProvider implements TargetProvider {
 
     private static boolean isApart(Path one, Path other) throws InvalidTargetException {
         try {
-            Path first = timed(one, () -> real(one));
+            Path first = callWithTimeout(one, () -> resolveLinks(one));
             Path second = realUnlessHung(other);
             return first.equals(second) || !(first.startsWith(second) || second.startsWith(first));
         } catch (IOException e) {
@@ -142,9 +142,9 @@ public final class DirectoryTargetProvider implements TargetProvider {
                 throw new InvalidTargetException(
                         "--path " + given + " is not absolute; the appliance runs in another folder").forOption("path");
             }
-            Path real = timed(path, () -> real(path));
+            Path real = callWithTimeout(path, () -> resolveLinks(path));
             for (Path folder : request.reserved()) {
-                Path ours = real(folder);
+                Path ours = resolveLinks(folder);
                 if (real.startsWith(ours) || ours.startsWith(real)) {
                     throw new InvalidTargetException(
                             "--path " + path + (real.equals(path) ? "" : ", which is " + real + ",")
@@ -160,9 +160,9 @@ public final class DirectoryTargetProvider implements TargetProvider {
         }
     }
 
-    private static <T> T timed(Path folder, CallTimeout.Call<T, IOException> call) throws IOException {
+    private static <T> T callWithTimeout(Path folder, CallTimeout.Call<T, IOException> call) throws IOException {
         try {
-            return TargetFolder.watch(folder).brief().call(call, IOException.class);
+            return TargetFolder.watch(folder).shortTimeout().call(call, IOException.class);
         } catch (TimeoutException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -171,22 +171,22 @@ public final class DirectoryTargetProvider implements TargetProvider {
     /** A hung target must not keep an operator from adding its replacement, which cannot be inside it since it answers. */
     private static Path realUnlessHung(Path folder) throws IOException {
         try {
-            return TargetFolder.watch(folder).brief().call(() -> real(folder), IOException.class);
+            return TargetFolder.watch(folder).shortTimeout().call(() -> resolveLinks(folder), IOException.class);
         } catch (TimeoutException _) {
             return folder;
         }
     }
 
     /** Resolves all symbolic links, even if the path does not exist yet. */
-    private static Path real(Path path) throws IOException {
+    private static Path resolveLinks(Path path) throws IOException {
         try {
             return path.toRealPath();
         } catch (NoSuchFileException _) {
             Path parent = path.getParent();
             if (Files.isSymbolicLink(path)) {
-                return real(path.resolveSibling(Files.readSymbolicLink(path)).normalize());
+                return resolveLinks(path.resolveSibling(Files.readSymbolicLink(path)).normalize());
             }
-            return parent == null ? path : real(parent).resolve(path.getFileName());
+            return parent == null ? path : resolveLinks(parent).resolve(path.getFileName());
         }
     }
 

@@ -20,24 +20,24 @@ import io.spillway.cloud.api.Listing.ListCursor;
  */
 final class FolderListing {
     /** A key's bytes, as {@link KeyPath} holds them, and its file. */
-    record Found(String key, Path file) {}
+    record ListedFile(String key, Path file) {}
 
-    private record Folder(String begin, Path path) {}
+    private record Folder(String keyPrefix, Path path) {}
 
     private final String prefix;
     private final String after;
     private final int limit;
-    private final PriorityQueue<Found> page;
+    private final PriorityQueue<ListedFile> page;
 
     FolderListing(String prefix, String after, int limit) {
         this.prefix = KeyPath.bytes(prefix);
         this.after = after;
         this.limit = limit;
-        this.page = new PriorityQueue<>(Comparator.comparing(Found::key).reversed());
+        this.page = new PriorityQueue<>(Comparator.comparing(ListedFile::key).reversed());
     }
 
     /** Returns the key bytes after which a listing resumes. Each key has only one object. */
-    static String behind(String targetPrefix, ListCursor cursor) {
+    static String startAfter(String targetPrefix, ListCursor cursor) {
         return switch (cursor) {
             case ListCursor.Start _ -> "";
             case ListCursor.AfterKey key -> KeyPath.bytes(targetPrefix + key.key());
@@ -45,10 +45,10 @@ final class FolderListing {
         };
     }
 
-    List<Found> below(Path root) throws IOException {
+    List<ListedFile> scan(Path root) throws IOException {
         walk(new Folder("", root));
-        List<Found> found = new ArrayList<>(page);
-        found.sort(Comparator.comparing(Found::key));
+        List<ListedFile> found = new ArrayList<>(page);
+        found.sort(Comparator.comparing(ListedFile::key));
         return found;
     }
 
@@ -58,23 +58,23 @@ final class FolderListing {
             for (Path entry : entries) {
                 String name = entry.getFileName().toString();
                 if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
-                    KeyPath.folder(folder.begin(), name).ifPresent(begin -> folders.add(new Folder(begin, entry)));
+                    KeyPath.decodeFolderName(folder.keyPrefix(), name).ifPresent(keyPrefix -> folders.add(new Folder(keyPrefix, entry)));
                 } else {
-                    KeyPath.file(folder.begin(), name).ifPresent(key -> keep(new Found(key, entry)));
+                    KeyPath.decodeFileName(folder.keyPrefix(), name).ifPresent(key -> addIfInPage(new ListedFile(key, entry)));
                 }
             }
         } catch (NoSuchFileException _) {
             return; // A concurrent delete removed the empty folder.
         }
-        folders.sort(Comparator.comparing(Folder::begin));
+        folders.sort(Comparator.comparing(Folder::keyPrefix));
         for (Folder inner : folders) {
-            if (mayHold(inner.begin())) {
+            if (mayOverlapPage(inner.keyPrefix())) {
                 walk(inner);
             }
         }
     }
 
-    private void keep(Found found) {
+    private void addIfInPage(ListedFile found) {
         if (found.key().startsWith(prefix) && found.key().compareTo(after) > 0) {
             page.add(found);
             if (page.size() > limit) {
@@ -83,11 +83,11 @@ final class FolderListing {
         }
     }
 
-    private boolean mayHold(String begin) {
-        boolean inPrefix = begin.startsWith(prefix) || prefix.startsWith(begin);
-        boolean allBefore = begin.compareTo(after) < 0 && !after.startsWith(begin);
+    private boolean mayOverlapPage(String keyPrefix) {
+        boolean inPrefix = keyPrefix.startsWith(prefix) || prefix.startsWith(keyPrefix);
+        boolean allBefore = keyPrefix.compareTo(after) < 0 && !after.startsWith(keyPrefix);
         boolean allBehind = Optional.ofNullable(page.peek())
-                .filter(largest -> page.size() == limit && begin.compareTo(largest.key()) > 0)
+                .filter(largest -> page.size() == limit && keyPrefix.compareTo(largest.key()) > 0)
                 .isPresent();
         return inPrefix && !allBefore && !allBehind;
     }

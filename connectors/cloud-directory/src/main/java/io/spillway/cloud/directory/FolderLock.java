@@ -13,7 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
 @FunctionalInterface
 interface FolderLock {
     /** Waits until nobody else holds the lock of this file, which is made if it is not there. */
-    Held hold(Path file) throws IOException;
+    Held acquire(Path file) throws IOException;
 
     /** The lock, until it is closed. */
     interface Held extends AutoCloseable {
@@ -24,23 +24,23 @@ interface FolderLock {
     /** Takes an in-process lock and then a file lock, because file locks do not exclude threads of one process. */
     final class OfFiles implements FolderLock {
         /** One lock per target ID opened since startup. Targets that shared a lock would hang together. */
-        private static final Map<String, ReentrantLock> IN_PROCESS = new ConcurrentHashMap<>();
+        private static final Map<String, ReentrantLock> THREAD_LOCKS = new ConcurrentHashMap<>();
 
-        private final ReentrantLock mine;
+        private final ReentrantLock threadLock;
 
         /** Locks by target ID, because one folder may have several paths. */
         OfFiles(String id) {
-            this.mine = IN_PROCESS.computeIfAbsent(id, _ -> new ReentrantLock());
+            this.threadLock = THREAD_LOCKS.computeIfAbsent(id, _ -> new ReentrantLock());
         }
 
         @Override
-        public Held hold(Path file) throws IOException {
-            mine.lock();
+        public Held acquire(Path file) throws IOException {
+            threadLock.lock();
             try {
                 FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
                 return held(channel, lock(channel));
             } catch (IOException | RuntimeException e) {
-                mine.unlock();
+                threadLock.unlock();
                 throw e;
             }
         }
@@ -59,7 +59,7 @@ interface FolderLock {
                 try (channel; lock) {
                     // Both are only to be closed, the lock first.
                 } finally {
-                    mine.unlock();
+                    threadLock.unlock();
                 }
             };
         }

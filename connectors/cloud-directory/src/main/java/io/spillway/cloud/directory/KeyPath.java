@@ -18,9 +18,9 @@ import io.spillway.cloud.api.CloudKey;
  * file name has at most 255: every piece but the last is a folder that ends with a bare '%'.
  */
 final class KeyPath {
-    static final String FILE_END = ".object";
-    private static final String CUT = "%";
-    private static final String FOLDER_LIKE_FILE = "%2Eobject";
+    static final String FILE_SUFFIX = ".object";
+    private static final String CONTINUATION_SUFFIX = "%";
+    private static final String ESCAPED_FILE_SUFFIX = "%2Eobject";
     /** Escaping triples a piece's length at worst, which still leaves space for the suffix. */
     private static final int PIECE_BYTES = 64;
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
@@ -44,24 +44,24 @@ final class KeyPath {
             int at = 0;
             boolean isTooLong = encode(bytes, 0, bytes.length).length() > longestUncut;
             for (; isTooLong && bytes.length - at > PIECE_BYTES; at += PIECE_BYTES) {
-                names.add(encode(bytes, at, at + PIECE_BYTES) + CUT);
+                names.add(encode(bytes, at, at + PIECE_BYTES) + CONTINUATION_SUFFIX);
             }
             String last = encode(bytes, at, bytes.length);
-            names.add(i == segments.length - 1 ? last + FILE_END : folder(last));
+            names.add(i == segments.length - 1 ? last + FILE_SUFFIX : folder(last));
         }
         return root.resolve(String.join("/", names));
     }
 
     private static String folder(String name) {
-        return name.endsWith(FILE_END)
-                ? name.substring(0, name.length() - FILE_END.length()) + FOLDER_LIKE_FILE
+        return name.endsWith(FILE_SUFFIX)
+                ? name.substring(0, name.length() - FILE_SUFFIX.length()) + ESCAPED_FILE_SUFFIX
                 : name;
     }
 
     private static String encode(byte[] bytes, int from, int to) {
         StringBuilder name = new StringBuilder();
         for (int i = from; i < to; i++) {
-            if (plain(bytes[i]) && (bytes[i] != '.' || i > from)) {
+            if (isUnescaped(bytes[i]) && (bytes[i] != '.' || i > from)) {
                 name.append((char) bytes[i]);
             } else {
                 name.append('%').append(HEX.toHexDigits(bytes[i]));
@@ -70,7 +70,7 @@ final class KeyPath {
         return name.toString();
     }
 
-    private static boolean plain(byte value) {
+    private static boolean isUnescaped(byte value) {
         return switch (value) {
             case '-', '_', '.' -> true;
             default -> Character.isLetterOrDigit(value) && value > 0;
@@ -81,17 +81,17 @@ final class KeyPath {
      * Decodes a file name and appends it to its folder's key prefix; empty if it encodes no key. The result has one
      * character per byte, so it sorts like the bytes.
      */
-    static Optional<String> file(String before, String name) {
-        if (!name.endsWith(FILE_END)) {
+    static Optional<String> decodeFileName(String before, String name) {
+        if (!name.endsWith(FILE_SUFFIX)) {
             return Optional.empty();
         }
-        return decode(name.substring(0, name.length() - FILE_END.length())).map(before::concat);
+        return decode(name.substring(0, name.length() - FILE_SUFFIX.length())).map(before::concat);
     }
 
     /** The bytes that every key under this folder begins with. */
-    static Optional<String> folder(String before, String name) {
-        return name.endsWith(CUT)
-                ? decode(name.substring(0, name.length() - CUT.length())).map(before::concat)
+    static Optional<String> decodeFolderName(String before, String name) {
+        return name.endsWith(CONTINUATION_SUFFIX)
+                ? decode(name.substring(0, name.length() - CONTINUATION_SUFFIX.length())).map(before::concat)
                 : decode(name).map(segment -> before + segment + "/");
     }
 
@@ -103,7 +103,7 @@ final class KeyPath {
                     && HexFormat.isHexDigit(name.charAt(i + 2))) {
                 bytes.append((char) HexFormat.fromHexDigits(name, i + 1, i + 3));
                 i += 2;
-            } else if (c < 0x80 && plain((byte) c) && (c != '.' || i > 0)) {
+            } else if (c < 0x80 && isUnescaped((byte) c) && (c != '.' || i > 0)) {
                 bytes.append(c);
             } else {
                 return Optional.empty();

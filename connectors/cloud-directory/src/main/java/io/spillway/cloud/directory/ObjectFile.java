@@ -21,11 +21,11 @@ import io.spillway.cloud.api.StoredObject;
 /** An open object file, which keeps its content even if the key is overwritten. */
 record ObjectFile(CloudKey key, FileChannel channel, Trailer trailer, Instant modified) implements AutoCloseable {
     /** The entity tag of a file whose trailer is damaged, so that it can be listed and removed. */
-    static final String DAMAGED = "damaged";
+    static final String DAMAGED_ETAG = "damaged";
     private static final int BUFFER_BYTES = 256 * 1024;
 
     static ObjectFile open(TargetFolder folder, CloudRef ref, Path file) throws CloudException {
-        folder.prove();
+        folder.verifyIdentity();
         try {
             FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
             try {
@@ -38,10 +38,10 @@ record ObjectFile(CloudKey key, FileChannel channel, Trailer trailer, Instant mo
                 throw e;
             }
         } catch (NoSuchFileException e) {
-            folder.prove();
+            folder.verifyIdentity();
             throw new CloudException.NotFound("there is no \"" + ref.key() + "\" in " + folder.root(), e);
         } catch (IOException e) {
-            throw DirectoryExceptions.of("reading \"" + ref.key() + "\" in " + folder.root(), e);
+            throw DirectoryExceptions.translate("reading \"" + ref.key() + "\" in " + folder.root(), e);
         }
     }
 
@@ -63,14 +63,14 @@ record ObjectFile(CloudKey key, FileChannel channel, Trailer trailer, Instant mo
     /** Returns the file's entity tag, or empty if the file does not exist. */
     static Optional<String> etag(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
-            return Optional.of(Trailer.read(channel).map(Trailer::writeId).orElse(DAMAGED));
+            return Optional.of(Trailer.read(channel).map(Trailer::writeId).orElse(DAMAGED_ETAG));
         } catch (NoSuchFileException _) {
             return Optional.empty();
         }
     }
 
     /** Rereads the file, verifies its checksum, and describes the object. */
-    StoredObject proven() throws CloudException {
+    StoredObject verifyAndDescribe() throws CloudException {
         RunningChecksum digest = RunningChecksum.of(trailer.checksum().algorithm());
         byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, Math.max(1, trailer.length()))];
         for (long at = 0; at < trailer.length();) {
@@ -81,11 +81,11 @@ record ObjectFile(CloudKey key, FileChannel channel, Trailer trailer, Instant mo
         if (!digest.hex().equals(trailer.checksum().hex())) {
             throw new CloudException.Corrupt("the bytes of \"" + key + "\" are not those that were stored");
         }
-        return written();
+        return describeFromTrailer();
     }
 
     /** Describes the object from its trailer, without verification. */
-    StoredObject written() {
+    StoredObject describeFromTrailer() {
         return new StoredObject(key, Optional.empty(), trailer.writeId(), trailer.length(),
                 Optional.of(trailer.checksum()), modified);
     }
@@ -99,7 +99,7 @@ record ObjectFile(CloudKey key, FileChannel channel, Trailer trailer, Instant mo
             }
             return read;
         } catch (IOException e) {
-            throw DirectoryExceptions.of("reading \"" + key + "\"", e);
+            throw DirectoryExceptions.translate("reading \"" + key + "\"", e);
         }
     }
 

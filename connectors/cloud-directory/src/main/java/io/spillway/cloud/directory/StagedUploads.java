@@ -25,11 +25,11 @@ import io.spillway.cloud.api.UploadJournal.UploadId;
  */
 final class StagedUploads {
     private static final Pattern ID = Pattern.compile("[0-9a-f]{32}");
-    private static final String KEY_END = ".key";
-    private static final String BYTES_END = ".bytes";
+    private static final String KEY_SUFFIX = ".key";
+    private static final String DATA_SUFFIX = ".bytes";
     /** Key files are written under this suffix and then renamed, so that a crash leaves no partial one. */
-    private static final String UNFINISHED_END = ".new";
-    private static final Duration UNFINISHED_AT_MOST = Duration.ofHours(1);
+    private static final String TEMP_SUFFIX = ".new";
+    private static final Duration MAX_TEMP_AGE = Duration.ofHours(1);
 
     private final TargetFolder folder;
     private final String prefix;
@@ -41,33 +41,33 @@ final class StagedUploads {
 
     UploadId begin(CloudKey key) throws IOException {
         String id = UUID.randomUUID().toString().replace("-", "");
-        Path unfinished = Files.writeString(folder.uploads().resolve(id + UNFINISHED_END), prefix + key);
+        Path unfinished = Files.writeString(folder.uploads().resolve(id + TEMP_SUFFIX), prefix + key);
         TargetFolder.sync(unfinished);
-        Files.move(unfinished, folder.uploads().resolve(id + KEY_END), StandardCopyOption.ATOMIC_MOVE);
-        Files.createFile(bytes(id));
+        Files.move(unfinished, folder.uploads().resolve(id + KEY_SUFFIX), StandardCopyOption.ATOMIC_MOVE);
+        Files.createFile(dataFile(id));
         TargetFolder.sync(folder.uploads());
         return new UploadId(key, id);
     }
 
-    boolean stands(UploadId upload) throws IOException {
-        return isBegun(upload) && Files.exists(bytes(upload.id()));
+    boolean exists(UploadId upload) throws IOException {
+        return hasKeyFile(upload) && Files.exists(dataFile(upload.id()));
     }
 
-    private boolean isBegun(UploadId upload) throws IOException {
+    private boolean hasKeyFile(UploadId upload) throws IOException {
         return ID.matcher(upload.id()).matches() && key(upload.id()).equals(Optional.of(prefix + upload.key()));
     }
 
-    Path bytes(UploadId upload) {
-        return bytes(upload.id());
+    Path dataFile(UploadId upload) {
+        return dataFile(upload.id());
     }
 
-    private Path bytes(String id) {
-        return folder.uploads().resolve(id + BYTES_END);
+    private Path dataFile(String id) {
+        return folder.uploads().resolve(id + DATA_SUFFIX);
     }
 
     private Optional<String> key(String id) throws IOException {
         try {
-            return Optional.of(Files.readString(folder.uploads().resolve(id + KEY_END)));
+            return Optional.of(Files.readString(folder.uploads().resolve(id + KEY_SUFFIX)));
         } catch (NoSuchFileException _) {
             return Optional.empty();
         }
@@ -75,30 +75,30 @@ final class StagedUploads {
 
     /** Also cancels an upload without a data file, as after a crash before its creation or after its rename. */
     void cancel(UploadId upload) throws IOException {
-        if (isBegun(upload)) {
-            end(upload);
+        if (hasKeyFile(upload)) {
+            deleteFiles(upload);
         }
     }
 
     /** Deletes the data file first, because the sweep finds uploads by their key files. */
-    void end(UploadId upload) throws IOException {
-        Files.deleteIfExists(bytes(upload));
-        Files.deleteIfExists(folder.uploads().resolve(upload.id() + KEY_END));
+    void deleteFiles(UploadId upload) throws IOException {
+        Files.deleteIfExists(dataFile(upload));
+        Files.deleteIfExists(folder.uploads().resolve(upload.id() + KEY_SUFFIX));
     }
 
     /** Lists all uploads in key order. Only running puts and crashes leave any. */
-    List<UploadListing.Open> open() throws IOException {
-        removeUnfinished();
+    List<UploadListing.Open> listUploads() throws IOException {
+        deleteStaleTempFiles();
         List<UploadListing.Open> found = new ArrayList<>();
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder.uploads(), "*" + KEY_END)) {
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder.uploads(), "*" + KEY_SUFFIX)) {
             for (Path entry : entries) {
                 String name = entry.getFileName().toString();
-                String id = name.substring(0, name.length() - KEY_END.length());
+                String id = name.substring(0, name.length() - KEY_SUFFIX.length());
                 Optional<String> key = key(id)
                         .filter(text -> text.startsWith(prefix) && text.length() > prefix.length());
                 if (key.isPresent() && ID.matcher(id).matches()) {
                     found.add(new UploadListing.Open(
-                            new UploadId(new CloudKey(key.get().substring(prefix.length())), id), begun(entry)));
+                            new UploadId(new CloudKey(key.get().substring(prefix.length())), id), startedAt(entry)));
                 }
             }
         }
@@ -108,18 +108,18 @@ final class StagedUploads {
     }
 
     /** Deletes temporary key files that are too old to be in use. */
-    private void removeUnfinished() throws IOException {
-        Instant before = Instant.now().minus(UNFINISHED_AT_MOST);
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder.uploads(), "*" + UNFINISHED_END)) {
+    private void deleteStaleTempFiles() throws IOException {
+        Instant before = Instant.now().minus(MAX_TEMP_AGE);
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder.uploads(), "*" + TEMP_SUFFIX)) {
             for (Path entry : entries) {
-                if (begun(entry).isBefore(before)) {
+                if (startedAt(entry).isBefore(before)) {
                     Files.deleteIfExists(entry);
                 }
             }
         }
     }
 
-    private static Instant begun(Path entry) throws IOException {
+    private static Instant startedAt(Path entry) throws IOException {
         try {
             return Files.getLastModifiedTime(entry).toInstant();
         } catch (NoSuchFileException _) {

@@ -22,20 +22,20 @@ import io.spillway.cloud.api.UploadJournal.UploadId;
 final class StagedWrite {
     private static final int BUFFER_BYTES = 256 * 1024;
     /** Syncing at this interval bounds how long other syncs on the same disk must wait. */
-    private static final long SYNCED_BYTES = 4 << 20;
+    private static final long SYNC_INTERVAL_BYTES = 4 << 20;
 
     private final UploadId upload;
     private final CloudSource source;
     private final FileChannel file;
     private final RunningChecksum crc32c = RunningChecksum.of(Checksum.Algorithm.CRC32C);
     private final byte[] staged = new byte[BUFFER_BYTES];
-    private long kept;
+    private long reusableBytes;
 
-    private StagedWrite(UploadId upload, CloudSource source, FileChannel file, long kept) {
+    private StagedWrite(UploadId upload, CloudSource source, FileChannel file, long reusableBytes) {
         this.upload = upload;
         this.source = source;
         this.file = file;
-        this.kept = kept;
+        this.reusableBytes = reusableBytes;
     }
 
     /**
@@ -57,7 +57,7 @@ final class StagedWrite {
         try {
             return FileChannel.open(to, StandardOpenOption.READ, StandardOpenOption.WRITE);
         } catch (IOException e) {
-            throw failed(upload, e);
+            throw translate(upload, e);
         }
     }
 
@@ -65,7 +65,7 @@ final class StagedWrite {
         try {
             return file.size();
         } catch (IOException e) {
-            throw failed(upload, e);
+            throw translate(upload, e);
         }
     }
 
@@ -77,8 +77,8 @@ final class StagedWrite {
         }
     }
 
-    private static CloudException failed(UploadId upload, IOException e) {
-        return DirectoryExceptions.of("writing \"" + upload.key() + "\"", e);
+    private static CloudException translate(UploadId upload, IOException e) {
+        return DirectoryExceptions.translate("writing \"" + upload.key() + "\"", e);
     }
 
     private void run() throws IOException, CloudException {
@@ -94,7 +94,7 @@ final class StagedWrite {
                 crc32c.update(buffer, 0, read);
                 keepOrWrite(buffer, read, at);
                 at += read;
-                if (at % SYNCED_BYTES == 0) {
+                if (at % SYNC_INTERVAL_BYTES == 0) {
                     sync();
                 }
             }
@@ -111,13 +111,13 @@ final class StagedWrite {
 
     private void keepOrWrite(byte[] bytes, int length, long at) throws CloudException {
         try {
-            if (at + length <= kept && same(bytes, length, at)) {
+            if (at + length <= reusableBytes && matchesStaged(bytes, length, at)) {
                 return;
             }
-            kept = 0;
+            reusableBytes = 0;
             write(ByteBuffer.wrap(bytes, 0, length), at);
         } catch (IOException e) {
-            throw failed(upload, e);
+            throw translate(upload, e);
         }
     }
 
@@ -125,11 +125,11 @@ final class StagedWrite {
         try {
             file.force(false);
         } catch (IOException e) {
-            throw failed(upload, e);
+            throw translate(upload, e);
         }
     }
 
-    private boolean same(byte[] bytes, int length, long at) throws IOException {
+    private boolean matchesStaged(byte[] bytes, int length, long at) throws IOException {
         ByteBuffer there = ByteBuffer.wrap(staged, 0, length);
         int read = 0;
         while (there.hasRemaining() && read >= 0) {
@@ -152,7 +152,7 @@ final class StagedWrite {
             file.truncate(source.length() + Trailer.BYTES);
             file.force(true);
         } catch (IOException e) {
-            throw failed(upload, e);
+            throw translate(upload, e);
         }
     }
 }

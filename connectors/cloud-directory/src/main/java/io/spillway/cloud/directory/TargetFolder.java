@@ -18,30 +18,30 @@ import org.jspecify.annotations.Nullable;
 
 /** The folder itself: its identity, its lock between processes, and folders made and removed durably. */
 final class TargetFolder {
-    private static final String OWN = ".spillway";
+    private static final String METADATA_FOLDER = ".spillway";
     private static final String IDENTITY = "identity";
-    private static final int IDENTITY_BYTES_AT_MOST = 1024;
+    private static final int MAX_IDENTITY_BYTES = 1024;
 
     private final DirectoryTarget target;
     private final FolderLock lock;
-    private final Path own;
+    private final Path metadataFolder;
 
     TargetFolder(DirectoryTarget target, FolderLock lock) {
         this.target = target;
         this.lock = lock;
-        this.own = target.root().resolve(OWN);
+        this.metadataFolder = target.root().resolve(METADATA_FOLDER);
     }
 
     static FolderWatch watch(Path root) {
-        return FolderWatch.of(root, OWN + "/" + IDENTITY);
+        return FolderWatch.of(root, METADATA_FOLDER + "/" + IDENTITY);
     }
 
     /** Marks the folder as a target, unless it is one, and answers its id. Other things may be in it already. */
-    static String mark(Path root) throws IOException {
-        Path own = root.toAbsolutePath().normalize().resolve(OWN);
-        makeFolders(own.resolve("uploads"));
-        Path identity = own.resolve(IDENTITY);
-        Path draft = own.resolve(IDENTITY + "." + UUID.randomUUID());
+    static String initializeTarget(Path root) throws IOException {
+        Path metadataFolder = root.toAbsolutePath().normalize().resolve(METADATA_FOLDER);
+        makeFolders(metadataFolder.resolve("uploads"));
+        Path identity = metadataFolder.resolve(IDENTITY);
+        Path draft = metadataFolder.resolve(IDENTITY + "." + UUID.randomUUID());
         try {
             Files.writeString(draft, UUID.randomUUID() + "\n", StandardOpenOption.CREATE_NEW);
             sync(draft);
@@ -51,40 +51,40 @@ final class TargetFolder {
         } finally {
             Files.deleteIfExists(draft);
         }
-        sync(own);
-        return readIdentity(own).orElseThrow(
+        sync(metadataFolder);
+        return readIdentity(metadataFolder).orElseThrow(
                 () -> new IOException(identity + " is empty or damaged; restore it, or take another folder"));
     }
 
     /** The id of a folder that is a target; empty if it is none, or nothing is there. */
     static Optional<String> idOf(Path root) throws IOException {
         try {
-            return readIdentity(root.toAbsolutePath().normalize().resolve(OWN));
+            return readIdentity(root.toAbsolutePath().normalize().resolve(METADATA_FOLDER));
         } catch (NoSuchFileException _) {
             return Optional.empty();
         }
     }
 
-    private static Optional<String> readIdentity(Path own) throws IOException {
-        Path identity = own.resolve(IDENTITY);
-        if (Files.size(identity) > IDENTITY_BYTES_AT_MOST) {
+    private static Optional<String> readIdentity(Path metadataFolder) throws IOException {
+        Path identity = metadataFolder.resolve(IDENTITY);
+        if (Files.size(identity) > MAX_IDENTITY_BYTES) {
             return Optional.empty();
         }
         return Optional.of(Files.readString(identity).strip()).filter(id -> !id.isEmpty());
     }
 
     /** Checks the folder's identity file, so that an empty mount point is not mistaken for an empty target. */
-    void prove() throws CloudException {
+    void verifyIdentity() throws CloudException {
         Optional<String> found;
         try {
-            found = readIdentity(own);
+            found = readIdentity(metadataFolder);
         } catch (NoSuchFileException _) {
             throw new CloudException.Unavailable("the target folder " + target.root()
                     + " is not mounted: it has no identity file with " + target.id()
                     + "; mount it, or correct the target's path",
                     DirectoryExceptions.RETRY_AFTER);
         } catch (IOException e) {
-            throw DirectoryExceptions.of("reading the identity of " + target.root(), e);
+            throw DirectoryExceptions.translate("reading the identity of " + target.root(), e);
         }
         if (!found.equals(Optional.of(target.id()))) {
             throw new CloudException.Refused("the target folder " + target.root() + " is another one",
@@ -97,12 +97,12 @@ final class TargetFolder {
     }
 
     Path uploads() {
-        return own.resolve("uploads");
+        return metadataFolder.resolve("uploads");
     }
 
     /** A rename, link or delete that runs under the folder's lock. */
     interface Change<T> {
-        T make() throws IOException, CloudException;
+        T apply() throws IOException, CloudException;
     }
 
     /**
@@ -110,10 +110,10 @@ final class TargetFolder {
      *
      * @throws DirectoryExceptions.AfterChangeException if the change was made and only the lock failed to close
      */
-    <T> T locked(Change<T> change) throws IOException, CloudException {
+    <T> T withLock(Change<T> change) throws IOException, CloudException {
         boolean made = false;
-        try (FolderLock.Held _ = lock.hold(own.resolve("lock"))) {
-            T result = change.make();
+        try (FolderLock.Held _ = lock.acquire(metadataFolder.resolve("lock"))) {
+            T result = change.apply();
             made = true;
             return result;
         } catch (IOException e) {
@@ -154,7 +154,7 @@ final class TargetFolder {
 
     private void removeEmptyFolders(@Nullable Path lowest) throws IOException {
         Path folder = lowest;
-        while (folder != null && !folder.equals(target.root()) && Files.isDirectory(folder) && empty(folder)) {
+        while (folder != null && !folder.equals(target.root()) && Files.isDirectory(folder) && isEmpty(folder)) {
             Files.delete(folder);
             folder = folder.getParent();
         }
@@ -163,7 +163,7 @@ final class TargetFolder {
         }
     }
 
-    private static boolean empty(Path folder) throws IOException {
+    private static boolean isEmpty(Path folder) throws IOException {
         try (Stream<Path> entries = Files.list(folder)) {
             return entries.findAny().isEmpty();
         }
@@ -173,7 +173,7 @@ final class TargetFolder {
         try {
             Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            throw DirectoryExceptions.naming(e);
+            throw DirectoryExceptions.classifyRenameError(e);
         }
     }
 

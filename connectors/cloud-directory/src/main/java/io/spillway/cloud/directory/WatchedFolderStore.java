@@ -18,7 +18,7 @@ final class WatchedFolderStore extends TimeLimitedCloudStore {
     private final FolderWatch watch;
 
     WatchedFolderStore(DirectoryCloudStore folder, FolderWatch watch) {
-        super(folder, watch.brief(), watch.lengthy());
+        super(folder, watch.shortTimeout(), watch.longTimeout());
         this.folder = folder;
         this.watch = watch;
     }
@@ -32,7 +32,7 @@ final class WatchedFolderStore extends TimeLimitedCloudStore {
     @Override
     public List<TargetFinding> inspect() throws CloudException {
         List<TargetFinding> findings = super.inspect();
-        watch.answered();
+        watch.markResponsive();
         return findings;
     }
 

@@ -50,7 +50,7 @@ final class DirectoryCloudStoreTest {
     @BeforeEach
     void markTheFolder(@TempDir Path folder) throws IOException {
         root = folder.resolve("target");
-        store = new DirectoryCloudStore(new DirectoryTarget(root, DirectoryCloudStore.mark(root), ""),
+        store = new DirectoryCloudStore(new DirectoryTarget(root, DirectoryCloudStore.initializeTarget(root), ""),
                 RESUMABLE_FROM);
     }
 
@@ -64,7 +64,7 @@ final class DirectoryCloudStoreTest {
 
     @Test
     void markingAgainAnswersTheSameId() throws IOException {
-        assertThat(DirectoryCloudStore.mark(root)).isEqualTo(DirectoryCloudStore.mark(root)).hasSize(36);
+        assertThat(DirectoryCloudStore.initializeTarget(root)).isEqualTo(DirectoryCloudStore.initializeTarget(root)).hasSize(36);
     }
 
     @Test
@@ -172,7 +172,7 @@ final class DirectoryCloudStoreTest {
 
     @Test
     void anotherTargetsFolderIsRefused(@TempDir Path other) throws Exception {
-        DirectoryCloudStore.mark(other);
+        DirectoryCloudStore.initializeTarget(other);
         CloudStore moved = new DirectoryCloudStore(new DirectoryTarget(other, store.identity().container(), ""));
         assertThatThrownBy(() -> moved.stat(NEWEST)).isInstanceOf(CloudException.Refused.class)
                 .hasMessageContaining(other.toString());

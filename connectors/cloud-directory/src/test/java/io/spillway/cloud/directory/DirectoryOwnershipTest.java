@@ -13,7 +13,7 @@ final class DirectoryOwnershipTest implements OwnershipContract {
 
     @BeforeEach
     void markTheFolder(@TempDir Path root) throws IOException {
-        store = new DirectoryCloudStore(new DirectoryTarget(root, DirectoryCloudStore.mark(root), ""));
+        store = new DirectoryCloudStore(new DirectoryTarget(root, DirectoryCloudStore.initializeTarget(root), ""));
     }
 
     @Override

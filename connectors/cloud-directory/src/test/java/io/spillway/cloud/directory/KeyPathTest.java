@@ -60,10 +60,10 @@ final class KeyPathTest {
             assertThat(name.toString()).hasSizeLessThanOrEqualTo(MAX_NAME).doesNotStartWith(".")
                     .matches("[A-Za-z0-9_.%-]+");
             boolean last = path.endsWith(name) && name.equals(path.getFileName())
-                    && name.toString().endsWith(KeyPath.FILE_END);
+                    && name.toString().endsWith(KeyPath.FILE_SUFFIX);
             Optional<String> next = last
-                    ? KeyPath.file(found, name.toString())
-                    : KeyPath.folder(found, name.toString());
+                    ? KeyPath.decodeFileName(found, name.toString())
+                    : KeyPath.decodeFolderName(found, name.toString());
             found = next.orElseThrow(() -> new AssertionError("seed " + seed + ": " + name + " of " + path));
         }
         assertThat(KeyPath.key(found)).as("seed %s", seed).contains(new CloudKey(key));

@@ -22,7 +22,7 @@ final class PairOfFoldersContractTest implements CloudStoreContract {
 
     private static CloudStore folder(Path folder, String prefix) throws IOException {
         Files.createDirectory(folder);
-        return new DirectoryCloudStore(new DirectoryTarget(folder, DirectoryCloudStore.mark(folder), prefix), 1 << 20);
+        return new DirectoryCloudStore(new DirectoryTarget(folder, DirectoryCloudStore.initializeTarget(folder), prefix), 1 << 20);
     }
 
     @Override

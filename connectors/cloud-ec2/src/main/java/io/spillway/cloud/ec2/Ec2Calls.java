@@ -16,10 +16,10 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 /** Calls to AWS: what their failures mean, and how EC2's eventual consistency is waited out. */
 final class Ec2Calls {
     static final Duration RETRY_AFTER = Duration.ofSeconds(30);
-    private static final Set<String> DENIED = Set.of("UnauthorizedOperation", "AuthFailure", "AccessDenied",
+    private static final Set<String> ACCESS_DENIED_CODES = Set.of("UnauthorizedOperation", "AuthFailure", "AccessDenied",
             "InvalidClientTokenId", "ExpiredToken", "RequestExpired", "SignatureDoesNotMatch");
     /** What EC2 answers until a change has reached all its servers (EC2 Developer Guide, "Eventual consistency"). */
-    private static final Set<String> NOT_YET = Set.of("InvalidGroup.NotFound", "InvalidGroup.Duplicate",
+    private static final Set<String> EVENTUAL_CONSISTENCY_CODES = Set.of("InvalidGroup.NotFound", "InvalidGroup.Duplicate",
             "InvalidInstanceID.NotFound", "DependencyViolation");
     /** The waits double, and add up to about two minutes. */
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(64));
@@ -28,12 +28,12 @@ final class Ec2Calls {
     private Ec2Calls() {}
 
     /** Like {@link #call}, for a call that depends on a change which may be only moments old. */
-    static <T> T eventually(String doing, Supplier<T> call) throws CloudException {
+    static <T> T callUntilConsistent(String doing, Supplier<T> call) throws CloudException {
         for (int attempt = 1;; attempt++) {
             try {
                 return call(doing, call);
             } catch (CloudException.Refused e) {
-                if (attempt == ATTEMPTS || !NOT_YET.contains(code(e))) {
+                if (attempt == ATTEMPTS || !EVENTUAL_CONSISTENCY_CODES.contains(code(e))) {
                     throw e;
                 }
             }
@@ -65,7 +65,7 @@ final class Ec2Calls {
             Optional<AwsErrorDetails> details = Optional.ofNullable(e.awsErrorDetails());
             String code = details.map(AwsErrorDetails::errorCode).orElse("status " + e.statusCode());
             String message = details.map(AwsErrorDetails::errorMessage).orElseGet(e::getMessage);
-            throw DENIED.contains(code) || e.statusCode() == 401 || e.statusCode() == 403
+            throw ACCESS_DENIED_CODES.contains(code) || e.statusCode() == 401 || e.statusCode() == 403
                     ? new CloudException.AccessDenied(
                             doing + ": AWS does not allow it with these credentials: " + message, e)
                     : new CloudException.Refused(doing, message + " (" + code + ")", e);

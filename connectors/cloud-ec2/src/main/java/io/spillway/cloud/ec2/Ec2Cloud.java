@@ -17,10 +17,10 @@ public final class Ec2Cloud implements RentedMachines.Cloud {
 
     @Override
     public RentedMachines machines(Optional<String> region, String owner) throws CloudException {
-        return new Ec2Machines(region.isPresent() ? Region.of(region.get()) : usual(), owner);
+        return new Ec2Machines(region.isPresent() ? Region.of(region.get()) : defaultRegion(), owner);
     }
 
-    private static Region usual() throws CloudException {
+    private static Region defaultRegion() throws CloudException {
         try {
             return new DefaultAwsRegionProviderChain().getRegion();
         } catch (SdkClientException e) {

@@ -37,7 +37,7 @@ import software.amazon.awssdk.services.s3.S3Client;
 
 import static io.spillway.cloud.ec2.Ec2Calls.RETRY_AFTER;
 import static io.spillway.cloud.ec2.Ec2Calls.call;
-import static io.spillway.cloud.ec2.Ec2Calls.eventually;
+import static io.spillway.cloud.ec2.Ec2Calls.callUntilConsistent;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
@@ -45,13 +45,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * package in a bucket. All carry the site's name and the appliance's id.
  */
 final class Ec2Machines implements RentedMachines {
-    private static final String SITE = "spillway:site";
-    private static final String OWNER = "spillway:owner";
+    private static final String SITE_TAG = "spillway:site";
+    private static final String OWNER_TAG = "spillway:owner";
     /** What marks our own rule in a security group; an operator may add others. */
-    private static final String FIRST_SITE = "the first site";
+    private static final String INGRESS_RULE_DESCRIPTION = "the first site";
     /** This service returns the caller's public IP address. */
-    private static final URI OWN_ADDRESS = URI.create("https://checkip.amazonaws.com/");
-    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final URI CHECK_IP_URL = URI.create("https://checkip.amazonaws.com/");
+    private static final Duration CHECK_IP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Region region;
     private final String owner;
@@ -70,12 +70,12 @@ final class Ec2Machines implements RentedMachines {
 
     @Override
     public String clients() throws CloudException {
-        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(ANSWER);
-        if (Route.fromEnvironment(OWN_ADDRESS) instanceof Route.Proxied proxy) {
+        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CHECK_IP_TIMEOUT);
+        if (Route.fromEnvironment(CHECK_IP_URL) instanceof Route.Proxied proxy) {
             builder.proxy(ProxySelector.of(InetSocketAddress.createUnresolved(proxy.host(), proxy.port())));
         }
         try (HttpClient client = builder.build()) {
-            HttpResponse<String> answer = client.send(HttpRequest.newBuilder(OWN_ADDRESS).timeout(ANSWER).build(),
+            HttpResponse<String> answer = client.send(HttpRequest.newBuilder(CHECK_IP_URL).timeout(CHECK_IP_TIMEOUT).build(),
                     HttpResponse.BodyHandlers.ofString());
             String address = answer.body().strip();
             if (answer.statusCode() == 200 && address.matches("[0-9]{1,3}(\\.[0-9]{1,3}){3}")) {
@@ -83,7 +83,7 @@ final class Ec2Machines implements RentedMachines {
             }
             throw new IOException("it answered " + answer.statusCode());
         } catch (IOException e) {
-            throw new CloudException.Refused("asking " + OWN_ADDRESS + " for the address of this site failed",
+            throw new CloudException.Refused("asking " + CHECK_IP_URL + " for the address of this site failed",
                     e.getMessage() + "; give the address with --from, such as 203.0.113.7/32", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -106,13 +106,13 @@ final class Ec2Machines implements RentedMachines {
     private List<Instance> instances(String site) throws CloudException {
         return call("looking for the machine of site " + site,
                 () -> ec2
-                        .describeInstancesPaginator(request -> request.filters(with(SITE, site), with(OWNER, owner),
+                        .describeInstancesPaginator(request -> request.filters(tagFilter(SITE_TAG, site), tagFilter(OWNER_TAG, owner),
                                 filter("instance-state-name", "pending", "running", "stopping", "stopped")))
                         .reservations().stream().flatMap(reservation -> reservation.instances().stream()).toList());
     }
 
     private Machine machine(Instance instance) throws CloudException {
-        String data = eventually("reading how " + instance.instanceId() + " was started", () -> ec2
+        String data = callUntilConsistent("reading how " + instance.instanceId() + " was started", () -> ec2
                 .describeInstanceAttribute(request -> request.instanceId(instance.instanceId()).attribute("userData"))
                 .userData().value());
         String invitation = new String(Base64.getDecoder().decode(data), UTF_8).lines()
@@ -138,12 +138,12 @@ final class Ec2Machines implements RentedMachines {
         requireProcessor(size.type(), contents.processor());
         progress.accept("choosing an image");
         Image image = image(contents.processor());
-        SecurityGroup group = group(site);
+        SecurityGroup group = findOrCreateGroup(site);
         admit(group, contents.port(), contents.clients());
         String account = account();
-        String address = staging.send(account, contents, progress);
+        String address = staging.stagePackage(account, contents, progress);
         String restore = contents.restore().isPresent()
-                ? staging.send(account, SealedOrder.of(contents.restore().get()))
+                ? staging.stageRestoreScript(account, EncryptedRestoreScript.of(contents.restore().get()))
                 : "";
         progress.accept("starting a machine");
         String data = """
@@ -157,7 +157,7 @@ final class Ec2Machines implements RentedMachines {
                 %s%s""".formatted(address, contents.sha256(), contents.invitation(), contents.namespace(),
                 contents.region(), contents.port(), restore,
                 Ec2Prices.resource("first-boot.sh"));
-        Instance started = eventually("starting a " + size.type(), () -> ec2.runInstances(request -> request.minCount(1)
+        Instance started = callUntilConsistent("starting a " + size.type(), () -> ec2.runInstances(request -> request.minCount(1)
                 .maxCount(1).imageId(image.imageId()).instanceType(size.type()).securityGroupIds(group.groupId())
                 .userData(Base64.getEncoder().encodeToString(data.getBytes(UTF_8)))
                 .creditSpecification(credits(size.type()))
@@ -210,8 +210,8 @@ final class Ec2Machines implements RentedMachines {
     }
 
     /** A new group is known by the id that its creation answered: a search may not find it yet. */
-    private SecurityGroup group(String site) throws CloudException {
-        return eventually("making the security group of site " + site, () -> ec2
+    private SecurityGroup findOrCreateGroup(String site) throws CloudException {
+        return callUntilConsistent("making the security group of site " + site, () -> ec2
                 .describeSecurityGroups(request -> request.filters(filter("group-name", groupName(site))))
                 .securityGroups().stream().findFirst()
                 .orElseGet(() -> SecurityGroup.builder().groupId(ec2.createSecurityGroup(
@@ -229,18 +229,18 @@ final class Ec2Machines implements RentedMachines {
 
     @Override
     public void admit(String site, int port, String clients) throws CloudException {
-        admit(group(site), port, clients);
+        admit(findOrCreateGroup(site), port, clients);
     }
 
     private void admit(SecurityGroup group, int port, String clients) throws CloudException {
         List<IpPermission> former = group.ipPermissions().stream()
                 .flatMap(permission -> permission.ipRanges().stream()
-                        .filter(range -> FIRST_SITE.equals(range.description()))
+                        .filter(range -> INGRESS_RULE_DESCRIPTION.equals(range.description()))
                         .map(range -> permission.toBuilder().ipRanges(range).ipv6Ranges(List.of())
                                 .userIdGroupPairs(List.of()).prefixListIds(List.of()).build()))
                 .toList();
         IpPermission wanted = IpPermission.builder().ipProtocol("tcp").fromPort(port).toPort(port)
-                .ipRanges(IpRange.builder().cidrIp(clients).description(FIRST_SITE).build()).build();
+                .ipRanges(IpRange.builder().cidrIp(clients).description(INGRESS_RULE_DESCRIPTION).build()).build();
         boolean there = former.stream().anyMatch(permission -> permission.fromPort() == port
                 && permission.ipRanges().equals(wanted.ipRanges()));
         if (there && former.size() == 1) {
@@ -250,7 +250,7 @@ final class Ec2Machines implements RentedMachines {
             call("closing the port to the former address", () -> ec2.revokeSecurityGroupIngress(
                     request -> request.groupId(group.groupId()).ipPermissions(former)));
         }
-        eventually("opening the port to " + clients, () -> ec2.authorizeSecurityGroupIngress(
+        callUntilConsistent("opening the port to " + clients, () -> ec2.authorizeSecurityGroupIngress(
                 request -> request.groupId(group.groupId()).ipPermissions(wanted)));
     }
 
@@ -278,8 +278,8 @@ final class Ec2Machines implements RentedMachines {
         }
         Optional<SecurityGroup> group = findGroup(site);
         if (group.isPresent()) {
-            awaitEnd(group.get().groupId());
-            eventually("removing the security group",
+            awaitTermination(group.get().groupId());
+            callUntilConsistent("removing the security group",
                     () -> ec2.deleteSecurityGroup(request -> request.groupId(group.get().groupId())));
         }
         clean();
@@ -288,7 +288,7 @@ final class Ec2Machines implements RentedMachines {
     /**
      * A security group can be deleted only when it has no instances. An interrupted call may have left one terminating.
      */
-    private void awaitEnd(String group) throws CloudException {
+    private void awaitTermination(String group) throws CloudException {
         List<String> ending = call("looking for machines that are ending", () -> ec2.describeInstances(
                 request -> request.filters(filter("instance.group-id", group))).reservations().stream()
                 .flatMap(reservation -> reservation.instances().stream())
@@ -315,15 +315,15 @@ final class Ec2Machines implements RentedMachines {
     }
 
     private TagSpecification tags(ResourceType type, String site) {
-        return TagSpecification.builder().resourceType(type).tags(tag("Name", "spillway " + site), tag(SITE, site),
-                tag(OWNER, owner)).build();
+        return TagSpecification.builder().resourceType(type).tags(tag("Name", "spillway " + site), tag(SITE_TAG, site),
+                tag(OWNER_TAG, owner)).build();
     }
 
     private static Tag tag(String key, String value) {
         return Tag.builder().key(key).value(value).build();
     }
 
-    private static Filter with(String tag, String value) {
+    private static Filter tagFilter(String tag, String value) {
         return filter("tag:" + tag, value);
     }
 

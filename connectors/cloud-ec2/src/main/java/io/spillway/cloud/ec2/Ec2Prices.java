@@ -17,7 +17,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /** EC2 prices from a bundled table, because the pricing API needs a permission that few keys have. */
 final class Ec2Prices {
     /** The hourly price in dollars of a public IPv4 address, in every region. */
-    private static final double ADDRESS = 0.005;
+    private static final double IPV4_HOURLY_PRICE = 0.005;
     /** Within an instance family, each size costs twice the previous one. */
     private static final List<String> SIZES = List.of("nano", "micro", "small", "medium", "large", "xlarge");
 
@@ -31,7 +31,7 @@ final class Ec2Prices {
         OptionalDouble gigabyte = price(table, region + ",gp3");
         return new Cost(region, large.isPresent() && factor.isPresent()
                 ? OptionalDouble.of(large.getAsDouble() * factor.getAsDouble())
-                : OptionalDouble.empty(), ADDRESS,
+                : OptionalDouble.empty(), IPV4_HOURLY_PRICE,
                 gigabyte.isPresent()
                         ? OptionalDouble.of(gigabyte.getAsDouble() * size.gigabytes())
                         : OptionalDouble.empty(),

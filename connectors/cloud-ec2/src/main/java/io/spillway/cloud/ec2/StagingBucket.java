@@ -18,10 +18,10 @@ import static io.spillway.cloud.ec2.Ec2Calls.call;
 /** The bucket from which a new instance downloads its package and restore script. */
 record StagingBucket(S3Client s3, Region region, String owner) {
     /** An instance downloads its package within minutes of starting. */
-    private static final Duration FETCHED_WITHIN = Duration.ofHours(1);
+    private static final Duration URL_LIFETIME = Duration.ofHours(1);
 
     /** Uploads the package unless it is already staged, and returns a presigned URL for it. */
-    String send(String account, Contents contents, Consumer<String> progress) throws CloudException {
+    String stagePackage(String account, Contents contents, Consumer<String> progress) throws CloudException {
         String bucket = bucket(account);
         if (!exists(() -> s3.headBucket(request -> request.bucket(bucket).expectedBucketOwner(account)))) {
             call("making the bucket " + bucket, () -> s3.createBucket(request -> {
@@ -45,7 +45,7 @@ record StagingBucket(S3Client s3, Region region, String owner) {
     }
 
     /** Uploads a restore script, and returns the shell variables needed to fetch and decrypt it. */
-    String send(String account, SealedOrder order) throws CloudException {
+    String stageRestoreScript(String account, EncryptedRestoreScript order) throws CloudException {
         String bucket = bucket(account);
         String key = owner + "/" + order.sha256() + ".restore";
         call("sending the keys to the bucket " + bucket, () -> s3
@@ -59,7 +59,7 @@ record StagingBucket(S3Client s3, Region region, String owner) {
 
     private String presigned(String bucket, String key) {
         try (S3Presigner presigner = S3Presigner.builder().region(region).s3Client(s3).build()) {
-            return presigner.presignGetObject(request -> request.signatureDuration(FETCHED_WITHIN)
+            return presigner.presignGetObject(request -> request.signatureDuration(URL_LIFETIME)
                     .getObjectRequest(get -> get.bucket(bucket).key(key))).url().toString();
         }
     }

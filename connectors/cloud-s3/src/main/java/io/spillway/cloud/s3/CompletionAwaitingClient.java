@@ -17,43 +17,43 @@ final class CompletionAwaitingClient implements SdkHttpClient {
     private static final int TIMEOUT_FACTOR = 20;
 
     private final Function<Duration, SdkHttpClient> withReadTimeout;
-    private final Duration silence;
-    private final SdkHttpClient usual;
+    private final Duration readTimeout;
+    private final SdkHttpClient defaultClient;
     private @Nullable SdkHttpClient completions;
     private boolean closed;
 
-    CompletionAwaitingClient(Function<Duration, SdkHttpClient> withReadTimeout, Duration silence) {
+    CompletionAwaitingClient(Function<Duration, SdkHttpClient> withReadTimeout, Duration readTimeout) {
         this.withReadTimeout = withReadTimeout;
-        this.silence = silence;
-        this.usual = withReadTimeout.apply(silence);
+        this.readTimeout = readTimeout;
+        this.defaultClient = withReadTimeout.apply(readTimeout);
     }
 
     @Override
     public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
         boolean completes = request.httpRequest().method() == SdkHttpMethod.POST
                 && request.httpRequest().firstMatchingRawQueryParameter("uploadId").isPresent();
-        return (completes ? completions() : usual).prepareRequest(request);
+        return (completes ? completions() : defaultClient).prepareRequest(request);
     }
 
     private synchronized SdkHttpClient completions() {
         if (closed) {
-            return usual;
+            return defaultClient;
         }
         if (completions == null) {
-            completions = withReadTimeout.apply(silence.multipliedBy(TIMEOUT_FACTOR));
+            completions = withReadTimeout.apply(readTimeout.multipliedBy(TIMEOUT_FACTOR));
         }
         return completions;
     }
 
     @Override
     public String clientName() {
-        return usual.clientName();
+        return defaultClient.clientName();
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        usual.close();
+        defaultClient.close();
         if (completions != null) {
             completions.close();
         }

@@ -22,7 +22,7 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 /** Holds the SDK client and bucket of an S3 target, and maps keys to object names. */
 record S3Bucket(S3Client client, S3Target target, S3Settings settings, Line line) {
     /** The SDK cannot lift a timeout for one request. 32 MiB take a day at 400 bytes a second. */
-    private static final Duration LONGEST_UPLOAD = Duration.ofDays(1);
+    private static final Duration UPLOAD_TIMEOUT = Duration.ofDays(1);
 
     S3Bucket(S3Client client, S3Target target, S3Settings settings) {
         this(client, target, settings, new Line());
@@ -50,9 +50,9 @@ record S3Bucket(S3Client client, S3Target target, S3Settings settings, Line line
      * other bytes of the same CRC-32C, so only put-if-absent can skip it there.
      */
     private boolean needsNoSignature(CloudSource source, PutCondition condition) {
-        boolean listened = target.endpoint().filter(endpoint -> "http".equalsIgnoreCase(endpoint.getScheme()))
+        boolean plainHttp = target.endpoint().filter(endpoint -> "http".equalsIgnoreCase(endpoint.getScheme()))
                 .isPresent();
-        return source.isAuthentic() && (!listened || condition instanceof PutCondition.IfAbsent);
+        return source.isAuthentic() && (!plainHttp || condition instanceof PutCondition.IfAbsent);
     }
 
     S3Dialect dialect() {
@@ -66,21 +66,21 @@ record S3Bucket(S3Client client, S3Target target, S3Settings settings, Line line
     }
 
     /** Lets a request that carries an object's bytes take as long as it makes progress. */
-    Consumer<AwsRequestOverrideConfiguration.Builder> upload(CloudSource source, PutCondition condition) {
+    Consumer<AwsRequestOverrideConfiguration.Builder> uploadOverrides(CloudSource source, PutCondition condition) {
         return request -> {
-            request.apiCallAttemptTimeout(LONGEST_UPLOAD).apiCallTimeout(LONGEST_UPLOAD);
+            request.apiCallAttemptTimeout(UPLOAD_TIMEOUT).apiCallTimeout(UPLOAD_TIMEOUT);
             if (needsNoSignature(source, condition)) {
-                UnsignedBodies.ask(request);
+                UnsignedPayloadSigner.markUnsigned(request);
             }
         };
     }
 
-    String doing(String verb, CloudKey key) {
+    String describeOperation(String verb, CloudKey key) {
         return verb + " \"" + key + "\" in bucket " + name();
     }
 
     /** Throws if the bucket is missing, which a 404 to an object's HEAD does not reveal. */
-    void prove() throws CloudException {
+    void requireBucketExists() throws CloudException {
         try {
             S3Exceptions.call("looking for bucket " + name(), S3Exceptions.Effect.NONE,
                     () -> client.headBucket(head -> head.bucket(name())));

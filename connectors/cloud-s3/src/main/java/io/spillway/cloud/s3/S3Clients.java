@@ -40,19 +40,19 @@ final class S3Clients {
         S3ClientBuilder client = S3Client.builder().region(Region.of(target.region()))
                 .credentialsProvider(new SourcedCredentials(access.credentials()))
                 .httpClientBuilder(new StallWatchingClient.Factory(
-                        timeout -> http(limits, access.network()).socketTimeout(timeout), limits.silence()))
+                        timeout -> http(limits, access.network()).socketTimeout(timeout), limits.idleTimeout()))
                 .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(!dialect.has(Deviation.NO_TRAILERS)))
-                .overrideConfiguration(override -> override.apiCallAttemptTimeout(limits.attempt())
-                        .apiCallTimeout(limits.call()).defaultProfileFile(NO_PROFILES).defaultProfileName("none")
-                        .addExecutionInterceptor(new SmallBodiesAtOnce())
+                .overrideConfiguration(override -> override.apiCallAttemptTimeout(limits.attemptTimeout())
+                        .apiCallTimeout(limits.callTimeout()).defaultProfileFile(NO_PROFILES).defaultProfileName("none")
+                        .addExecutionInterceptor(new SkipExpectContinue())
                         .addExecutionInterceptor(new ThrottlingReport())
                         .retryStrategy(StandardRetryStrategy.builder().maxAttempts(limits.attempts()).build()))
                 // Our own checksums go with every object, and readers check blocks; other services know few others.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .putAuthScheme(new UnsignedBodies(dialect))
+                .putAuthScheme(new UnsignedPayloadSigner(dialect))
                 // Explicit settings override the environment, so all endpoint settings are explicit.
-                .endpointOverride(target.endpoint().orElseGet(() -> ofAws(target.region())))
+                .endpointOverride(target.endpoint().orElseGet(() -> awsEndpoint(target.region())))
                 .forcePathStyle(target.endpoint().isPresent()).fipsEnabled(false).dualstackEnabled(false);
         if (target.endpoint().isPresent()) {
             // The SDK gives DeleteObjects a CRC-32 alone, where MinIO, Dell ECS and others demand Content-MD5.
@@ -63,7 +63,7 @@ final class S3Clients {
 
     private static Apache5HttpClient.Builder http(S3Settings.Limits limits, Network network) {
         Apache5HttpClient.Builder http = Apache5HttpClient.builder().maxConnections(limits.connections())
-                .connectionTimeout(limits.connect()).connectionAcquisitionTimeout(limits.attempt())
+                .connectionTimeout(limits.connectTimeout()).connectionAcquisitionTimeout(limits.attemptTimeout())
                 .expectContinueEnabled(false);
         if (network.addsAuthorities()) {
             http.tlsTrustManagersProvider(network::trustManagers);
@@ -81,7 +81,7 @@ final class S3Clients {
     }
 
     /** AWS's own address of a region, by the SDK's table. */
-    private static URI ofAws(String region) {
+    private static URI awsEndpoint(String region) {
         return S3EndpointProvider.defaultProvider().resolveEndpoint(where -> where.region(Region.of(region))).join()
                 .endpointUrl().toUri();
     }
@@ -90,7 +90,7 @@ final class S3Clients {
      * Sends small bodies without "Expect: 100-continue". It would cost a round trip, and MinIO, when it refuses such a request, drops the
      * connection without saying so, which leaves the outcome of the next put unknown.
      */
-    private static final class SmallBodiesAtOnce implements ExecutionInterceptor {
+    private static final class SkipExpectContinue implements ExecutionInterceptor {
         private static final long SMALL_BYTES = 128 << 10;
 
         @Override

@@ -89,7 +89,7 @@ public final class S3CloudStore implements CloudStore {
                                 ? TargetCapabilities.StatEvidence.READ_BACK
                                 : TargetCapabilities.StatEvidence.STORED),
                 new TargetCapabilities.Parts(settings.parts().resumableFrom(), settings.parts().partBytes(),
-                        S3Settings.Parts.LEAST, S3LargePuts.MAX_PARTS),
+                        S3Settings.Parts.MIN_PART_BYTES, S3LargePuts.MAX_PARTS),
                 MAX_OBJECT_BYTES, TargetCapabilities.Archives.RESTORED_FIRST,
                 TargetCapabilities.Locks.REMOVED_LATER);
     }

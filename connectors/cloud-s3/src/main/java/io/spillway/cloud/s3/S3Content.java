@@ -12,14 +12,14 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /** The body of a GetObject response. */
 final class S3Content implements CloudContent {
-    private final String doing;
+    private final String operation;
     private final ResponseInputStream<GetObjectResponse> stream;
     private final AnswerBody body;
 
-    S3Content(String doing, ResponseInputStream<GetObjectResponse> stream, long length) {
-        this.doing = doing;
+    S3Content(String operation, ResponseInputStream<GetObjectResponse> stream, long length) {
+        this.operation = operation;
         this.stream = stream;
-        this.body = new AnswerBody(doing, stream, length);
+        this.body = new AnswerBody(operation, stream, length);
     }
 
     @Override
@@ -32,7 +32,7 @@ final class S3Content implements CloudContent {
         try {
             return body.read(target);
         } catch (IOException | SdkException e) {
-            throw S3Exceptions.unanswered(doing + ", cut off " + body.left() + " bytes before the end",
+            throw S3Exceptions.fromClientError(operation + ", cut off " + body.left() + " bytes before the end",
                     S3Exceptions.Effect.NONE, e);
         }
     }

@@ -38,11 +38,11 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 public final class S3Detection {
     private static final int SMALL_BYTES = 4096;
     /** Garage sorts each page by random upload ids. A page of all but one is in order by chance once in 40,320 times. */
-    private static final int UPLOADS = 9;
-    private static final int PAGE = 100;
+    private static final int TEST_UPLOAD_COUNT = 9;
+    private static final int PAGE_SIZE = 100;
     /** The CRC-32C of empty input, which is wrong for the test's body. */
     private static final String WRONG_CRC = "AAAAAA==";
-    private static final S3Dialect PLAINEST = S3Dialect.of(Deviation.NO_TRAILERS, Deviation.NO_CHECKSUMS);
+    private static final S3Dialect MINIMAL_DIALECT = S3Dialect.of(Deviation.NO_TRAILERS, Deviation.NO_CHECKSUMS);
     /**
      * Lists the dialects to try for a service that stores the CRC-32C of a single PUT, strongest and cheapest first.
      */
@@ -67,7 +67,7 @@ public final class S3Detection {
     /** The bucket's region, which is the target's unless the service names another one. Writes nothing. */
     public static String region(S3Target target, S3Access access) throws CloudException {
         try (S3Client client = S3Clients.open(target, S3Settings.DEFAULT, access)) {
-            new S3Bucket(client, target, S3Settings.DEFAULT).prove();
+            new S3Bucket(client, target, S3Settings.DEFAULT).requireBucketExists();
             return target.region();
         } catch (CloudException.Refused e) {
             return S3Exceptions.rightRegion(e).orElseThrow(() -> e);
@@ -75,8 +75,8 @@ public final class S3Detection {
     }
 
     /** The dialect that the target's owner has noted on its marker; that of AWS if there is no note. Writes nothing. */
-    public static S3Dialect noted(S3Target target, S3Access access) throws CloudException {
-        S3Settings settings = S3Settings.DEFAULT.with(PLAINEST);
+    public static S3Dialect readRecordedDialect(S3Target target, S3Access access) throws CloudException {
+        S3Settings settings = S3Settings.DEFAULT.withDialect(MINIMAL_DIALECT);
         try (S3Client client = S3Clients.open(target, settings, access)) {
             return S3Dialect.parse(S3Metadata.get(new S3Reads(new S3Bucket(client, target, settings))
                     .head(CloudRef.newest(TargetOwnership.MARKER)), S3Metadata.DIALECT).orElse(""));
@@ -88,7 +88,7 @@ public final class S3Detection {
     /** Tries the service out, with some fifty requests and about 5 MiB. */
     public static S3Dialect dialect(S3Target target, S3Access access) throws CloudException {
         try (S3Client chunked = S3Clients.open(target, S3Settings.DEFAULT, access);
-                S3Client plain = S3Clients.open(target, S3Settings.DEFAULT.with(PLAINEST), access)) {
+                S3Client plain = S3Clients.open(target, S3Settings.DEFAULT.withDialect(MINIMAL_DIALECT), access)) {
             S3Detection detection = new S3Detection(target, chunked, plain);
             try {
                 return detection.run();
@@ -114,11 +114,11 @@ public final class S3Detection {
 
     /** The first put uses no optional feature, so its failure is an access problem. */
     private void detectVersionIds() throws CloudException {
-        S3Bucket bucket = bucket(PLAINEST);
+        S3Bucket bucket = bucket(MINIMAL_DIALECT);
         Versions versions = new S3Inspection(bucket).versions();
         CloudKey key = nextKey();
         String md5 = S3Bucket.base64(RunningChecksum.md5().digest());
-        boolean answersIds = bucket.version(S3Exceptions.call(bucket.doing("storing", key), S3Exceptions.Effect.VISIBLE,
+        boolean answersIds = bucket.version(S3Exceptions.call(bucket.describeOperation("storing", key), S3Exceptions.Effect.VISIBLE,
                 () -> plain.putObject(put -> put.bucket(bucket.name()).key(bucket.key(key)).contentMD5(md5),
                         RequestBody.empty()))
                 .versionId()).isPresent();
@@ -132,16 +132,16 @@ public final class S3Detection {
     }
 
     private S3Dialect detectChecksums() throws CloudException, IOException {
-        S3Dialect floor = PLAINEST;
+        S3Dialect floor = MINIMAL_DIALECT;
         S3Bucket single = bucket(S3Dialect.of(Deviation.NO_TRAILERS));
-        if (passes(() -> stores(single, putWhole(single, nextKey(), PutCondition.ALWAYS))
+        if (passes(() -> isStoredCorrectly(single, putWhole(single, nextKey(), PutCondition.ALWAYS))
                 && refusesWrongChecksum(single))) {
             for (S3Dialect candidate : WITH_CHECKSUMS) {
                 S3Bucket bucket = bucket(candidate);
                 // One small part tells most. Only two show whether the service combines their checksums rightly.
                 if (passes(() -> storesInParts(bucket, SMALL_BYTES) && refusesWrongPart(bucket)
-                        && stores(bucket, putWhole(bucket, nextKey(), PutCondition.ALWAYS))
-                        && storesInParts(bucket, (int) S3Settings.Parts.LEAST * 33 / 32))) {
+                        && isStoredCorrectly(bucket, putWhole(bucket, nextKey(), PutCondition.ALWAYS))
+                        && storesInParts(bucket, (int) S3Settings.Parts.MIN_PART_BYTES * 33 / 32))) {
                     return candidate;
                 }
             }
@@ -168,15 +168,15 @@ public final class S3Detection {
         }
     }
 
-    private boolean stores(S3Bucket bucket, StoredObject put) throws CloudException {
+    private boolean isStoredCorrectly(S3Bucket bucket, StoredObject put) throws CloudException {
         S3Reads reads = new S3Reads(bucket);
-        reads.requireBytes(put, Checksum.crc32c(source((int) put.length()).crc32c()));
+        reads.verifyByReadBack(put, Checksum.crc32c(source((int) put.length()).crc32c()));
         return reads.recorded(put.ref().ref()).provesSameAs(put);
     }
 
     private boolean storesInParts(S3Bucket bucket, int length) throws CloudException, IOException {
         StoredObject put = putInParts(bucket, nextKey(), length, PutCondition.ALWAYS);
-        return length > SMALL_BYTES || stores(bucket, put);
+        return length > SMALL_BYTES || isStoredCorrectly(bucket, put);
     }
 
     private boolean refusesWrongChecksum(S3Bucket bucket) throws CloudException {
@@ -237,13 +237,13 @@ public final class S3Detection {
     private boolean pagesUploads(S3Bucket bucket) throws CloudException, IOException {
         CloudKey below = nextKey();
         List<CloudKey> begun = new ArrayList<>();
-        for (int i = UPLOADS; i > 0; i--) {
+        for (int i = TEST_UPLOAD_COUNT; i > 0; i--) {
             begun.addFirst(begin(bucket, below.child(Integer.toString(i))).key());
         }
         List<CloudKey> listed = new ArrayList<>();
         Optional<ListCursor> at = Optional.of(ListCursor.START);
-        for (int page = 0; page < UPLOADS && at.isPresent(); page++) {
-            var some = new S3Listings(bucket).uploads(below + "/", at.get(), UPLOADS - 1);
+        for (int page = 0; page < TEST_UPLOAD_COUNT && at.isPresent(); page++) {
+            var some = new S3Listings(bucket).uploads(below + "/", at.get(), TEST_UPLOAD_COUNT - 1);
             some.uploads().forEach(open -> listed.add(open.upload().key()));
             at = some.next();
         }
@@ -261,7 +261,7 @@ public final class S3Detection {
     }
 
     private UploadId begin(S3Bucket bucket, CloudKey key) throws CloudException, IOException {
-        UploadId upload = new S3LargePuts(bucket, new S3Reads(bucket)).begin(key, source(SMALL_BYTES));
+        UploadId upload = new S3LargePuts(bucket, new S3Reads(bucket)).createUpload(key, source(SMALL_BYTES));
         journal().record(upload);
         return upload;
     }
@@ -288,19 +288,19 @@ public final class S3Detection {
         }
         return new S3Bucket(both.has(Deviation.NO_TRAILERS) ? plain : chunked, target, new S3Settings(
                 S3StorageClass.STANDARD, _ -> false, both,
-                new S3Settings.Parts(S3Settings.Parts.LEAST, S3Settings.Parts.LEAST), S3Settings.Limits.DEFAULT));
+                new S3Settings.Parts(S3Settings.Parts.MIN_PART_BYTES, S3Settings.Parts.MIN_PART_BYTES), S3Settings.Limits.DEFAULT));
     }
 
     /** Leaves the temporary store open, because it shares clients that the caller closes. */
     private void cleanUp() {
-        S3CloudStore store = new S3CloudStore(bucket(PLAINEST));
+        S3CloudStore store = new S3CloudStore(bucket(MINIMAL_DIALECT));
         try {
             for (InMemoryUploadJournal journal : journals) {
                 if (journal.find().isPresent()) {
                     store.cancel(journal.find().get());
                 }
             }
-            List<Removal> _ = store.delete(store.list(folder.value(), ListCursor.START, PAGE).items().stream()
+            List<Removal> _ = store.delete(store.list(folder.value(), ListCursor.START, PAGE_SIZE).items().stream()
                     .flatMap(item -> item instanceof Listing.Stored stored ? Stream.of(stored.ref()) : Stream.empty())
                     .toList());
         } catch (CloudException _) {

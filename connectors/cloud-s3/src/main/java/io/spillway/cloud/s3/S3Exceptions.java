@@ -29,84 +29,84 @@ final class S3Exceptions {
 
     /** A call to the SDK. */
     interface Call<T> {
-        T make();
+        T invoke();
     }
 
     private static final Duration RETRY_AFTER = Duration.ofSeconds(30);
-    private static final Duration RETRY_AFTER_AT_MOST = Duration.ofHours(1);
+    private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
     private static final Duration CONFLICT_RETRY_AFTER = Duration.ofSeconds(1);
-    private static final Set<String> CREDENTIALS = Set.of("ExpiredToken", "InvalidAccessKeyId", "InvalidToken",
+    private static final Set<String> CREDENTIAL_ERROR_CODES = Set.of("ExpiredToken", "InvalidAccessKeyId", "InvalidToken",
             "TokenRefreshRequired", "SignatureDoesNotMatch", "RequestTimeTooSkewed");
-    private static final Set<String> WRONG_BYTES = Set.of("BadDigest", "InvalidDigest", "IncompleteBody",
+    private static final Set<String> CHECKSUM_ERROR_CODES = Set.of("BadDigest", "InvalidDigest", "IncompleteBody",
             "XAmzContentSHA256Mismatch", "XAmzContentChecksumMismatch");
     private static final int NOT_IMPLEMENTED = 501;
     private static final Set<String> WRONG_REGION = Set.of("AuthorizationHeaderMalformed",
             "IllegalLocationConstraintException", "InvalidRegion");
     /** Matches the region in the error messages of AWS and MinIO. */
     private static final Pattern EXPECTED_REGION = Pattern.compile("expecting '([^']+)'");
-    private static final Set<String> UNREAD = Set.of("RequestTimeout", "SlowDown");
+    private static final Set<String> RETRYABLE_CODES = Set.of("RequestTimeout", "SlowDown");
 
     private S3Exceptions() {}
 
     /**
      * Calls the SDK and translates a failure.
      *
-     * @param doing the operation and key, for the message
+     * @param operation the operation and key, for the message
      */
-    static <T> T call(String doing, Effect effect, Call<T> call) throws CloudException {
+    static <T> T call(String operation, Effect effect, Call<T> call) throws CloudException {
         try {
-            return call.make();
+            return call.invoke();
         } catch (S3Exception e) {
-            throw answered(doing, effect, e);
+            throw fromResponse(operation, effect, e);
         } catch (SdkException | UncheckedIOException e) {
             // UncheckedIOException means that the source failed during signing. The put rethrows the source's own
             // error.
-            throw unanswered(doing, effect, e);
+            throw fromClientError(operation, effect, e);
         }
     }
 
-    static CloudException answered(String doing, Effect effect, S3Exception e) {
+    static CloudException fromResponse(String operation, Effect effect, S3Exception e) {
         return switch (e.statusCode()) {
-            case 200 -> failedInBody(doing, effect, e);
-            case 301, 307 -> elsewhere(doing, e);
-            case 404, 405 -> missing(doing, effect, e);
-            case 412 -> preconditionFailed(doing, effect, e);
-            case 409 -> new CloudException.Unavailable(doing + ": another call is changing the same key",
+            case 200 -> failedInBody(operation, effect, e);
+            case 301, 307 -> wrongRegion(operation, e);
+            case 404, 405 -> missing(operation, effect, e);
+            case 412 -> preconditionFailed(operation, effect, e);
+            case 409 -> new CloudException.Unavailable(operation + ": another call is changing the same key",
                     CONFLICT_RETRY_AFTER, e);
-            case 416 -> new CloudException.Corrupt(doing + ": the object ends before the range does", e);
-            case 401, 403 -> denied(doing, e);
-            case 400 -> badRequest(doing, effect, e);
-            case 429, 503 -> overloaded(doing, effect, e);
-            case NOT_IMPLEMENTED -> new CloudException.Refused(doing,
+            case 416 -> new CloudException.Corrupt(operation + ": the object ends before the range does", e);
+            case 401, 403 -> denied(operation, e);
+            case 400 -> badRequest(operation, effect, e);
+            case 429, 503 -> overloaded(operation, effect, e);
+            case NOT_IMPLEMENTED -> new CloudException.Refused(operation,
                     describe(e) + "; the service lacks this feature", e);
-            default -> e.statusCode() >= 500 ? failed(doing, effect, e) : refused(doing, e);
+            default -> e.statusCode() >= 500 ? serverError(operation, effect, e) : refused(operation, e);
         };
     }
 
     /** S3 sends the status of a completion before it knows the result, so only the error code tells what happened. */
-    private static CloudException failedInBody(String doing, Effect effect, S3Exception e) {
+    private static CloudException failedInBody(String operation, Effect effect, S3Exception e) {
         return switch (code(e)) {
-            case "AccessDenied" -> denied(doing, e);
-            case "NoSuchBucket", "NoSuchUpload" -> missing(doing, effect, e);
-            case "PreconditionFailed" -> preconditionFailed(doing, effect, e);
+            case "AccessDenied" -> denied(operation, e);
+            case "NoSuchBucket", "NoSuchUpload" -> missing(operation, effect, e);
+            case "PreconditionFailed" -> preconditionFailed(operation, effect, e);
             case "EntityTooSmall", "EntityTooLarge", "InvalidPart", "InvalidPartOrder", "InvalidRequest" ->
-                refused(doing, e);
-            case String code when CREDENTIALS.contains(code) || WRONG_BYTES.contains(code) ->
-                badRequest(doing, effect, e);
-            default -> failed(doing, effect, e);
+                refused(operation, e);
+            case String code when CREDENTIAL_ERROR_CODES.contains(code) || CHECKSUM_ERROR_CODES.contains(code) ->
+                badRequest(operation, effect, e);
+            default -> serverError(operation, effect, e);
         };
     }
 
-    private static CloudException elsewhere(String doing, S3Exception e) {
-        return new CloudException.Refused(doing, region(e)
+    private static CloudException wrongRegion(String operation, S3Exception e) {
+        return new CloudException.Refused(operation, region(e)
                 .map(region -> "the bucket is in region " + region + "; add --region " + region)
                 .orElse(describe(e) + "; the service expects another region: give its name with --region"), e);
     }
 
     /** The region that a failure names as the bucket's, if the request was for another one. */
     static Optional<String> rightRegion(CloudException e) {
-        return e.getCause() instanceof S3Exception said && (said.statusCode() == 301 || said.statusCode() == 307
-                || WRONG_REGION.contains(code(said))) ? region(said) : Optional.empty();
+        return e.getCause() instanceof S3Exception s3Error && (s3Error.statusCode() == 301 || s3Error.statusCode() == 307
+                || WRONG_REGION.contains(code(s3Error))) ? region(s3Error) : Optional.empty();
     }
 
     private static Optional<String> region(S3Exception e) {
@@ -119,60 +119,60 @@ final class S3Exceptions {
     }
 
     static boolean isNotImplemented(CloudException e) {
-        return e.getCause() instanceof S3Exception said && said.statusCode() == NOT_IMPLEMENTED;
+        return e.getCause() instanceof S3Exception s3Error && s3Error.statusCode() == NOT_IMPLEMENTED;
     }
 
-    private static CloudException missing(String doing, Effect effect, S3Exception e) {
+    private static CloudException missing(String operation, Effect effect, S3Exception e) {
         return switch (code(e)) {
-            case "NoSuchBucket" -> new CloudException.Refused(doing, "the bucket does not exist", e);
+            case "NoSuchBucket" -> new CloudException.Refused(operation, "the bucket does not exist", e);
             case "NoSuchUpload" -> effect == Effect.VISIBLE
-                    ? new CloudException.OutcomeUnknown(doing + ": the upload is gone, perhaps by an earlier try", e)
-                    : new CloudException.NotFound(doing + ": there is no such upload", e);
-            default -> new CloudException.NotFound(doing + ": there is no such object or version", e);
+                    ? new CloudException.OutcomeUnknown(operation + ": the upload is gone, perhaps by an earlier try", e)
+                    : new CloudException.NotFound(operation + ": there is no such upload", e);
+            default -> new CloudException.NotFound(operation + ": there is no such object or version", e);
         };
     }
 
-    private static CloudException preconditionFailed(String doing, Effect effect, S3Exception e) {
+    private static CloudException preconditionFailed(String operation, Effect effect, S3Exception e) {
         if (effect == Effect.VISIBLE && e.numAttempts() > 1) {
             // An earlier attempt may have stored the object that made this condition fail.
-            return new CloudException.OutcomeUnknown(doing + ": the condition failed on a second try", e);
+            return new CloudException.OutcomeUnknown(operation + ": the condition failed on a second try", e);
         }
-        return new CloudException.PreconditionFailed(doing + ": the condition does not hold", e);
+        return new CloudException.PreconditionFailed(operation + ": the condition does not hold", e);
     }
 
-    private static CloudException denied(String doing, S3Exception e) {
+    private static CloudException denied(String operation, S3Exception e) {
         if (code(e).equals("InvalidObjectState")) {
-            return new CloudException.Archived(doing, e);
+            return new CloudException.Archived(operation, e);
         }
         if (code(e).equals("ExpiredToken")) {
-            return new CloudException.AccessDenied(doing + ": " + describe(e) + "; the session token has expired: give"
+            return new CloudException.AccessDenied(operation + ": " + describe(e) + "; the session token has expired: give"
                     + " the target new credentials, or --aws-profile or --aws-chain, which renew themselves", e);
         }
-        return new CloudException.AccessDenied(doing + ": " + describe(e)
+        return new CloudException.AccessDenied(operation + ": " + describe(e)
                 + "; check the target's credentials, what they allow, and this machine's clock", e);
     }
 
-    private static CloudException badRequest(String doing, Effect effect, S3Exception e) {
+    private static CloudException badRequest(String operation, Effect effect, S3Exception e) {
         String code = code(e);
         if (WRONG_REGION.contains(code)) {
-            return elsewhere(doing, e);
+            return wrongRegion(operation, e);
         }
-        if (CREDENTIALS.contains(code)) {
-            return denied(doing, e);
+        if (CREDENTIAL_ERROR_CODES.contains(code)) {
+            return denied(operation, e);
         }
-        if (WRONG_BYTES.contains(code)) {
-            return new CloudException.Corrupt(doing + ": checksum mismatch in transit: " + describe(e), e);
+        if (CHECKSUM_ERROR_CODES.contains(code)) {
+            return new CloudException.Corrupt(operation + ": checksum mismatch in transit: " + describe(e), e);
         }
-        if (UNREAD.contains(code)) {
-            return new CloudException.Unavailable(doing + ": " + describe(e), RETRY_AFTER, e);
+        if (RETRYABLE_CODES.contains(code)) {
+            return new CloudException.Unavailable(operation + ": " + describe(e), RETRY_AFTER, e);
         }
         if (code.equals("XMinioInvalidResourceName") && effect == Effect.NONE) {
-            return new CloudException.NotFound(doing + ": nothing can have this name or id", e);
+            return new CloudException.NotFound(operation + ": nothing can have this name or id", e);
         }
         if (code.equals("NoSuchVersion") || (code.equals("InvalidArgument") && aboutVersion(e))) {
-            return new CloudException.NotFound(doing + ": there is no such version", e);
+            return new CloudException.NotFound(operation + ": there is no such version", e);
         }
-        return refused(doing, e);
+        return refused(operation, e);
     }
 
     private static boolean aboutVersion(S3Exception e) {
@@ -180,41 +180,41 @@ final class S3Exceptions {
         return text.contains("ersion id") || text.contains("ersionId");
     }
 
-    private static CloudException overloaded(String doing, Effect effect, S3Exception e) {
+    private static CloudException overloaded(String operation, Effect effect, S3Exception e) {
         if (effect == Effect.VISIBLE && e.numAttempts() > 1) {
-            return failed(doing, effect, e);
+            return serverError(operation, effect, e);
         }
-        return new CloudException.Unavailable(doing + ": " + describe(e), retryAfter(e), e);
+        return new CloudException.Unavailable(operation + ": " + describe(e), retryAfter(e), e);
     }
 
-    private static CloudException failed(String doing, Effect effect, S3Exception e) {
+    private static CloudException serverError(String operation, Effect effect, S3Exception e) {
         return switch (effect) {
-            case NONE -> new CloudException.Unavailable(doing + ": " + describe(e), retryAfter(e), e);
-            case VISIBLE -> new CloudException.OutcomeUnknown(doing + ": " + describe(e), e);
+            case NONE -> new CloudException.Unavailable(operation + ": " + describe(e), retryAfter(e), e);
+            case VISIBLE -> new CloudException.OutcomeUnknown(operation + ": " + describe(e), e);
         };
     }
 
-    private static CloudException refused(String doing, S3Exception e) {
-        return new CloudException.Refused(doing, describe(e), e);
+    private static CloudException refused(String operation, S3Exception e) {
+        return new CloudException.Refused(operation, describe(e), e);
     }
 
-    static CloudException unanswered(String doing, Effect effect, Exception e) {
+    static CloudException fromClientError(String operation, Effect effect, Exception e) {
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
             if (cause instanceof SourcedCredentials.UnavailableException) {
-                return new CloudException.AccessDenied(doing + ": no credentials: " + cause.getMessage()
+                return new CloudException.AccessDenied(operation + ": no credentials: " + cause.getMessage()
                         + "; they are looked for by the appliance's process, with its user and its environment", e);
             }
         }
         if (Network.isUntrusted(e)) {
             return new CloudException.Unavailable(
-                    doing + ": " + Network.untrustedRemedy() + " (" + e.getMessage() + ")",
+                    operation + ": " + Network.untrustedRemedy() + " (" + e.getMessage() + ")",
                     RETRY_AFTER, e);
         }
         boolean sent = !neverConnected(e) || (e instanceof SdkException sdk && sdk.numAttempts() > 1);
         if (effect == Effect.VISIBLE && sent) {
-            return new CloudException.OutcomeUnknown(doing + ": no answer: " + e.getMessage(), e);
+            return new CloudException.OutcomeUnknown(operation + ": no answer: " + e.getMessage(), e);
         }
-        return new CloudException.Unavailable(doing + ": no answer: " + e.getMessage(), RETRY_AFTER, e);
+        return new CloudException.Unavailable(operation + ": no answer: " + e.getMessage(), RETRY_AFTER, e);
     }
 
     private static boolean neverConnected(Throwable e) {
@@ -234,7 +234,7 @@ final class S3Exceptions {
         }
         return response.firstMatchingHeader("Retry-After").filter(value -> value.matches("[0-9]{1,6}"))
                 .map(value -> Duration.ofSeconds(Long.parseLong(value)))
-                .map(wait -> wait.compareTo(RETRY_AFTER_AT_MOST) > 0 ? RETRY_AFTER_AT_MOST : wait)
+                .map(wait -> wait.compareTo(MAX_RETRY_AFTER) > 0 ? MAX_RETRY_AFTER : wait)
                 .orElse(RETRY_AFTER);
     }
 

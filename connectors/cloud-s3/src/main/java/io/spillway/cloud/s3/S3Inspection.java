@@ -47,7 +47,7 @@ final class S3Inspection {
     }
 
     List<TargetFinding> findings() throws CloudException {
-        bucket.prove();
+        bucket.requireBucketExists();
         List<TargetFinding> findings = new ArrayList<>();
         BucketVersioningStatus versioning = versioning();
         if (versioning == BucketVersioningStatus.ENABLED
@@ -55,7 +55,7 @@ final class S3Inspection {
             findings.add(new TargetFinding(Severity.DANGER,
                     "bucket " + bucket.name()
                             + " keeps versions since it was added, so that a removal only hides an object",
-                    S3Puts.DETECT));
+                    S3Puts.DETECT_REMEDY));
         }
         if (bucket.settings().storageClass().equals(S3StorageClass.INTELLIGENT_TIERING)) {
             inspectArchiveTiers(findings);
@@ -66,7 +66,7 @@ final class S3Inspection {
                     "enable versioning, or take a bucket that never had it"));
         }
         for (LifecycleRule rule : rules(findings)) {
-            if (rule.status() == ExpirationStatus.ENABLED && mayMeetOurs(rule)) {
+            if (rule.status() == ExpirationStatus.ENABLED && overlapsTargetPrefix(rule)) {
                 inspect(rule, findings);
             }
         }
@@ -114,7 +114,7 @@ final class S3Inspection {
 
     /** Compares only prefixes, because a rule that also filters by tag or size may still match our objects. */
     @SuppressWarnings("deprecation") // Rules from before 2016 have their prefix outside the filter, and still work.
-    private boolean mayMeetOurs(LifecycleRule rule) {
+    private boolean overlapsTargetPrefix(LifecycleRule rule) {
         String prefix = rule.prefix() == null ? "" : rule.prefix();
         LifecycleRuleFilter filter = rule.filter();
         if (filter != null && filter.prefix() != null) {

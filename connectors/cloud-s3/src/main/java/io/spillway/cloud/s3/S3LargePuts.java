@@ -47,10 +47,10 @@ import software.amazon.awssdk.services.s3.model.UploadPartResponse;
 final class S3LargePuts {
     /** S3's limit. */
     static final int MAX_PARTS = 10_000;
-    private static final Duration AT_ONCE = Duration.ofSeconds(1);
+    private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
 
     /** A completion may take minutes, in which S3 sends white space. */
-    private static final Duration COMPLETION = Duration.ofHours(1);
+    private static final Duration COMPLETION_TIMEOUT = Duration.ofHours(1);
     private static final SdkPlugin NO_RETRIES = client -> client
             .overrideConfiguration(override -> override.retryStrategy(AwsRetryStrategy.doNotRetry()));
 
@@ -66,16 +66,16 @@ final class S3LargePuts {
 
     StoredObject put(CloudKey key, CloudSource source, PutCondition condition, UploadJournal journal)
             throws CloudException, IOException {
-        Map<Integer, Part> there = new HashMap<>();
+        Map<Integer, Part> uploadedParts = new HashMap<>();
         Optional<UploadId> earlier = journal.find().filter(upload -> upload.key().equals(key));
-        boolean resumed = earlier.isPresent() && listParts(earlier.get(), there);
-        if (resumed && completesOnce(key) && there.values().stream().mapToLong(Part::size).sum() >= source.length()) {
-            throw new CloudException.Corrupt(bucket.doing("storing", key)
+        boolean resumed = earlier.isPresent() && listParts(earlier.get(), uploadedParts);
+        if (resumed && completesOnce(key) && uploadedParts.values().stream().mapToLong(Part::size).sum() >= source.length()) {
+            throw new CloudException.Corrupt(bucket.describeOperation("storing", key)
                     + ": the service may still be completing the upload, and a second request could empty the object");
         }
-        UploadId upload = resumed ? earlier.get() : beginRecorded(key, source, journal);
+        UploadId upload = resumed ? earlier.get() : createAndJournalUpload(key, source, journal);
         try {
-            StoredObject stored = new Sending(upload, source, condition, there).send();
+            StoredObject stored = new UploadAttempt(upload, source, condition, uploadedParts).send();
             journal.clear();
             return stored;
         } catch (CorruptSourceException | CloudException.PreconditionFailed e) {
@@ -113,9 +113,9 @@ final class S3LargePuts {
         return isArchived(key) && !bucket.target().isAws();
     }
 
-    private UploadId beginRecorded(CloudKey key, CloudSource source, UploadJournal journal)
+    private UploadId createAndJournalUpload(CloudKey key, CloudSource source, UploadJournal journal)
             throws CloudException, IOException {
-        UploadId upload = begin(key, source);
+        UploadId upload = createUpload(key, source);
         try {
             journal.record(upload);
         } catch (IOException e) {
@@ -125,8 +125,8 @@ final class S3LargePuts {
         return upload;
     }
 
-    UploadId begin(CloudKey key, CloudSource source) throws CloudException, IOException {
-        CloudLabel label = S3Metadata.fitting(bucket.key(key), source.label(), switch (verification) {
+    UploadId createUpload(CloudKey key, CloudSource source) throws CloudException, IOException {
+        CloudLabel label = S3Metadata.fitToLimits(bucket.key(key), source.label(), switch (verification) {
             case CRC32C -> Map.of();
             case CRC32C_OF_PARTS -> Map.of(S3Metadata.PART_BYTES, Long.toString(partBytes(source)));
             case READ_BACK -> Map.of(S3Metadata.CRC32C, source.crc32c());
@@ -139,22 +139,22 @@ final class S3LargePuts {
             create.checksumAlgorithm(ChecksumAlgorithm.CRC32_C)
                     .checksumType(verification == Verification.CRC32C ? ChecksumType.FULL_OBJECT : null);
         }
-        S3Puts.hand(label, Map.of(CloudLabel.CONTENT_TYPE, create::contentType, "cache-control", create::cacheControl,
+        S3Puts.applyHeaders(label, Map.of(CloudLabel.CONTENT_TYPE, create::contentType, "cache-control", create::cacheControl,
                 "content-disposition", create::contentDisposition, "content-encoding", create::contentEncoding,
                 "content-language", create::contentLanguage));
-        String id = S3Exceptions.call(bucket.doing("beginning to store", key), S3Exceptions.Effect.NONE,
+        String id = S3Exceptions.call(bucket.describeOperation("beginning to store", key), S3Exceptions.Effect.NONE,
                 () -> bucket.client().createMultipartUpload(create.build())).uploadId();
         return new UploadId(key, id);
     }
 
     /** Adds the upload's parts to the map. Returns false if the upload no longer exists. */
-    private boolean listParts(UploadId upload, Map<Integer, Part> there) throws CloudException {
+    private boolean listParts(UploadId upload, Map<Integer, Part> uploadedParts) throws CloudException {
         try {
-            S3Exceptions.call(bucket.doing("resuming", upload.key()), S3Exceptions.Effect.NONE, () -> {
+            S3Exceptions.call(bucket.describeOperation("resuming", upload.key()), S3Exceptions.Effect.NONE, () -> {
                 bucket.client().listPartsPaginator(list -> list.bucket(bucket.name())
                         .key(bucket.key(upload.key())).uploadId(upload.id())).parts()
-                        .forEach(part -> there.put(part.partNumber(), part));
-                return there;
+                        .forEach(part -> uploadedParts.put(part.partNumber(), part));
+                return uploadedParts;
             });
             return true;
         } catch (CloudException.NotFound _) {
@@ -164,7 +164,7 @@ final class S3LargePuts {
 
     void cancel(UploadId upload) throws CloudException {
         try {
-            S3Exceptions.call(bucket.doing("cancelling the upload of", upload.key()), S3Exceptions.Effect.NONE,
+            S3Exceptions.call(bucket.describeOperation("cancelling the upload of", upload.key()), S3Exceptions.Effect.NONE,
                     () -> bucket.client().abortMultipartUpload(abort -> abort.bucket(bucket.name())
                             .key(bucket.key(upload.key())).uploadId(upload.id())));
         } catch (CloudException.NotFound _) {
@@ -177,24 +177,24 @@ final class S3LargePuts {
     }
 
     /** The last part takes in what encryption adds, which would cost a request of its own. */
-    static long nextPart(long left, long partBytes) {
+    static long nextPartSize(long left, long partBytes) {
         return left < partBytes + partBytes / 64 ? left : partBytes;
     }
 
     private record SentPart(CompletedPart part, int crc32c, long length) {}
 
-    private final class Sending {
+    private final class UploadAttempt {
         private final UploadId upload;
         private final CloudSource source;
         private final PutCondition condition;
-        private final Map<Integer, Part> there;
+        private final Map<Integer, Part> uploadedParts;
         private final Map<Integer, SentPart> parts = new ConcurrentSkipListMap<>();
 
-        private Sending(UploadId upload, CloudSource source, PutCondition condition, Map<Integer, Part> there) {
+        private UploadAttempt(UploadId upload, CloudSource source, PutCondition condition, Map<Integer, Part> uploadedParts) {
             this.upload = upload;
             this.source = source;
             this.condition = condition;
-            this.there = there;
+            this.uploadedParts = uploadedParts;
         }
 
         private StoredObject send() throws CloudException, IOException {
@@ -204,7 +204,7 @@ final class S3LargePuts {
                 for (int next = 1; at < source.length(); next++) {
                     // R2 refuses a last part that is larger than the others, and a composite checksum needs parts of one size.
                     long length = verification == Verification.CRC32C
-                            ? nextPart(source.length() - at, partBytes)
+                            ? nextPartSize(source.length() - at, partBytes)
                             : Math.min(source.length() - at, partBytes);
                     int number = next;
                     long from = at;
@@ -227,10 +227,10 @@ final class S3LargePuts {
 
         private void sendPart(Lane.Slot slot, int number, long from, long length) throws CloudException, IOException {
             SourceStretch bytes = new SourceStretch(upload.key(), source, from, length);
-            Optional<Part> earlier = Optional.ofNullable(there.get(number)).filter(part -> part.size() == length);
+            Optional<Part> earlier = Optional.ofNullable(uploadedParts.get(number)).filter(part -> part.size() == length);
             UploadPartRequest.Builder request = UploadPartRequest.builder().bucket(bucket.name())
                     .key(bucket.key(upload.key())).uploadId(upload.id()).partNumber(number)
-                    .overrideConfiguration(bucket.upload(source, condition));
+                    .overrideConfiguration(bucket.uploadOverrides(source, condition));
             parts.put(number, verification == Verification.READ_BACK
                     ? sendWithMd5(slot, number, request, bytes, earlier)
                     : sendWithCrc(slot, number, request, bytes, from, earlier));
@@ -253,8 +253,8 @@ final class S3LargePuts {
                         bytes);
                 String crc = trails ? answer.checksumCRC32C() : ours.get();
                 if (S3Metadata.hex(crc).isEmpty()) {
-                    throw new CloudException.Corrupt(doing(number)
-                            + ": the service answered no CRC-32C; " + S3Puts.DETECT);
+                    throw new CloudException.Corrupt(describeOperation(number)
+                            + ": the service answered no CRC-32C; " + S3Puts.DETECT_REMEDY);
                 }
                 part.eTag(answer.eTag()).checksumCRC32C(crc);
             }
@@ -288,19 +288,19 @@ final class S3LargePuts {
             return S3Bucket.base64(known.orElseGet(crc::digest));
         }
 
-        private String doing(int part) {
-            return bucket.doing("storing part " + part + " of", upload.key());
+        private String describeOperation(int part) {
+            return bucket.describeOperation("storing part " + part + " of", upload.key());
         }
 
         private UploadPartResponse upload(Lane.Slot slot, int number, UploadPartRequest.Builder request,
                 SourceStretch bytes)
                 throws CloudException, IOException {
             try {
-                return slot.send(() -> S3Exceptions.call(doing(number), S3Exceptions.Effect.NONE,
-                        () -> bucket.client().uploadPart(request.build(), SentBytes.body(bytes))));
+                return slot.send(() -> S3Exceptions.call(describeOperation(number), S3Exceptions.Effect.NONE,
+                        () -> bucket.client().uploadPart(request.build(), S3UploadBody.body(bytes))));
             } catch (CloudException.NotFound e) {
                 throw new CloudException.Unavailable(
-                        bucket.doing("storing", upload.key()) + ": its upload was removed; it restarts", AT_ONCE,
+                        bucket.describeOperation("storing", upload.key()) + ": its upload was removed; it restarts", RESTART_DELAY,
                         e);
             } catch (CloudException e) {
                 bytes.rethrow();
@@ -313,7 +313,7 @@ final class S3LargePuts {
                     .bucket(bucket.name()).key(bucket.key(upload.key())).uploadId(upload.id())
                     .multipartUpload(list -> list.parts(parts.values().stream().map(SentPart::part).toList()))
                     .overrideConfiguration(
-                            request -> request.apiCallAttemptTimeout(COMPLETION).apiCallTimeout(COMPLETION)
+                            request -> request.apiCallAttemptTimeout(COMPLETION_TIMEOUT).apiCallTimeout(COMPLETION_TIMEOUT)
                                     .plugins(completesOnce(upload.key()) ? List.of(NO_RETRIES) : List.of()));
             if (verification == Verification.CRC32C) {
                 complete.checksumCRC32C(S3Bucket.base64(sent.bytes())).checksumType(ChecksumType.FULL_OBJECT)
@@ -325,10 +325,10 @@ final class S3LargePuts {
                 case PutCondition.IfAbsent _ -> complete.ifNoneMatch("*");
                 case PutCondition.IfVersion version -> complete.ifMatch(S3Bucket.quoted(version.expected().etag()));
             }
-            var answer = S3Exceptions.call(bucket.doing("completing", upload.key()), S3Exceptions.Effect.VISIBLE,
+            var answer = S3Exceptions.call(bucket.describeOperation("completing", upload.key()), S3Exceptions.Effect.VISIBLE,
                     () -> bucket.client().completeMultipartUpload(complete.build()));
             // The completion's response does not show what the service stored.
-            return reads.confirm(upload.key(), answer.versionId(), answer.eTag(), source.length(), sent,
+            return reads.confirmUpload(upload.key(), answer.versionId(), answer.eTag(), source.length(), sent,
                     !isArchived(upload.key()));
         }
     }

@@ -37,22 +37,22 @@ final class S3Listings {
         this.bucket = bucket;
     }
 
-    private record Seen(CloudKey key, boolean latest, Listing.Item item, Instant modified) {}
+    private record ListedVersion(CloudKey key, boolean latest, Listing.Item item, Instant modified) {}
 
     /**
      * Fetches a page, and retries with URL encoding if a foreign key makes the XML malformed. Encoding is not the
      * default, because some services, such as LocalStack, then resume at the wrong key.
      */
-    private static <T> T page(String doing, S3Exceptions.Call<T> ask, Runnable encode) throws CloudException {
+    private static <T> T fetchPage(String doing, S3Exceptions.Call<T> request, Runnable encode) throws CloudException {
         return S3Exceptions.call(doing, S3Exceptions.Effect.NONE, () -> {
             try {
-                return ask.make();
+                return request.invoke();
             } catch (SdkClientException e) {
                 if (!isMalformed(e)) {
                     throw e;
                 }
                 encode.run();
-                return ask.make();
+                return request.invoke();
             }
         });
     }
@@ -70,17 +70,17 @@ final class S3Listings {
     }
 
     private Listing listObjects(String prefix, ListCursor after, int limit) throws CloudException {
-        ListObjectsV2Request.Builder ask = ListObjectsV2Request.builder().bucket(bucket.name())
+        ListObjectsV2Request.Builder request = ListObjectsV2Request.builder().bucket(bucket.name())
                 .prefix(bucket.target().prefix() + prefix).maxKeys(limit);
         switch (after) {
             case ListCursor.Start _ -> {
             }
-            case ListCursor.AfterKey key -> ask.startAfter(bucket.key(key.key()));
-            case ListCursor.AfterItem item -> ask.startAfter(bucket.key(item.key()));
+            case ListCursor.AfterKey key -> request.startAfter(bucket.key(key.key()));
+            case ListCursor.AfterItem item -> request.startAfter(bucket.key(item.key()));
         }
         while (true) {
-            ListObjectsV2Response answer = page("listing bucket " + bucket.name(),
-                    () -> bucket.client().listObjectsV2(ask.build()), () -> ask.encodingType(EncodingType.URL));
+            ListObjectsV2Response answer = fetchPage("listing bucket " + bucket.name(),
+                    () -> bucket.client().listObjectsV2(request.build()), () -> request.encodingType(EncodingType.URL));
             List<Listing.Item> items = new ArrayList<>();
             answer.contents().forEach(object -> bucket.key(object.key())
                     .ifPresent(key -> items.add(new Listing.Stored(
@@ -94,82 +94,82 @@ final class S3Listings {
                 return new Listing(items, Optional.of(new ListCursor.AfterKey(items.getLast().key())));
             }
             // The page held only names that are not valid keys.
-            ask.continuationToken(answer.nextContinuationToken());
+            request.continuationToken(answer.nextContinuationToken());
         }
     }
 
     private Listing listVersions(String prefix, ListCursor after, int limit) throws CloudException {
-        ListObjectVersionsRequest.Builder ask = ListObjectVersionsRequest.builder().bucket(bucket.name())
+        ListObjectVersionsRequest.Builder request = ListObjectVersionsRequest.builder().bucket(bucket.name())
                 .prefix(bucket.target().prefix() + prefix).maxKeys(limit);
         switch (after) {
             case ListCursor.Start _ -> {
             }
-            case ListCursor.AfterKey key -> ask.keyMarker(bucket.key(key.key()));
-            case ListCursor.AfterItem item -> ask.keyMarker(bucket.key(item.key())).versionIdMarker(item.id());
+            case ListCursor.AfterKey key -> request.keyMarker(bucket.key(key.key()));
+            case ListCursor.AfterItem item -> request.keyMarker(bucket.key(item.key())).versionIdMarker(item.id());
         }
         while (true) {
-            ListObjectVersionsResponse answer = page("listing the versions of bucket " + bucket.name(),
-                    () -> bucket.client().listObjectVersions(ask.build()), () -> ask.encodingType(EncodingType.URL));
-            List<Seen> seen = seen(answer);
+            ListObjectVersionsResponse answer = fetchPage("listing the versions of bucket " + bucket.name(),
+                    () -> bucket.client().listObjectVersions(request.build()), () -> request.encodingType(EncodingType.URL));
+            List<ListedVersion> seen = mergeVersionsAndMarkers(answer);
             if (!Boolean.TRUE.equals(answer.isTruncated())) {
-                return new Listing(seen.stream().map(Seen::item).toList(), Optional.empty());
+                return new Listing(seen.stream().map(ListedVersion::item).toList(), Optional.empty());
             }
             if (!seen.isEmpty()) {
                 return page(seen, answer);
             }
-            ask.keyMarker(answer.nextKeyMarker()).versionIdMarker(answer.nextVersionIdMarker());
+            request.keyMarker(answer.nextKeyMarker()).versionIdMarker(answer.nextVersionIdMarker());
         }
     }
 
-    private List<Seen> seen(ListObjectVersionsResponse answer) {
-        List<Seen> seen = new ArrayList<>();
+    private List<ListedVersion> mergeVersionsAndMarkers(ListObjectVersionsResponse answer) {
+        List<ListedVersion> seen = new ArrayList<>();
         answer.versions().forEach(version -> bucket.key(version.key()).ifPresent(key -> {
             ExactRef ref = new ExactRef(key, new Generation.Version(version.versionId()));
-            seen.add(new Seen(key, version.isLatest(),
+            seen.add(new ListedVersion(key, version.isLatest(),
                     new Listing.Stored(ref, version.size(), version.lastModified(),
                             S3StorageClass.isArchive(String.valueOf(version.storageClassAsString()))),
                     version.lastModified()));
         }));
         answer.deleteMarkers().forEach(marker -> bucket.key(marker.key()).ifPresent(key -> {
             ExactRef ref = new ExactRef(key, new Generation.Version(marker.versionId()));
-            seen.add(new Seen(key, marker.isLatest(), new Listing.Marker(ref, marker.lastModified()),
+            seen.add(new ListedVersion(key, marker.isLatest(), new Listing.Marker(ref, marker.lastModified()),
                     marker.lastModified()));
         }));
         if (!answer.deleteMarkers().isEmpty()) {
             // The two lists are each in order; the sort is stable, so only markers find their place by the time.
-            seen.sort(Comparator.comparing(Seen::key).thenComparing(Seen::latest, Comparator.reverseOrder())
-                    .thenComparing(Seen::modified, Comparator.reverseOrder()));
+            seen.sort(Comparator.comparing(ListedVersion::key).thenComparing(ListedVersion::latest, Comparator.reverseOrder())
+                    .thenComparing(ListedVersion::modified, Comparator.reverseOrder()));
         }
         return seen;
     }
 
-    private static Listing page(List<Seen> seen, ListObjectVersionsResponse answer) {
+    private static Listing page(List<ListedVersion> seen, ListObjectVersionsResponse answer) {
         CloudKey last = seen.getLast().key();
-        List<Seen> whole = seen.stream().filter(one -> !one.key().equals(last)).toList();
+        List<ListedVersion> whole = seen.stream().filter(one -> !one.key().equals(last)).toList();
         if (whole.isEmpty()) {
-            return new Listing(seen.stream().map(Seen::item).toList(),
+            return new Listing(seen.stream().map(ListedVersion::item).toList(),
                     Optional.of(new ListCursor.AfterItem(last, answer.nextVersionIdMarker())));
         }
-        return new Listing(whole.stream().map(Seen::item).toList(),
+        return new Listing(whole.stream().map(ListedVersion::item).toList(),
                 Optional.of(new ListCursor.AfterKey(whole.getLast().key())));
     }
 
     UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
         Listing.requireLimit(limit);
         if (bucket.dialect().has(S3Dialect.Deviation.NO_UPLOAD_PAGING)) {
-            return uploadsAmongAll(prefix, after, limit);
+            return pageUploadsLocally(prefix, after, limit);
         }
-        ListMultipartUploadsRequest.Builder ask = ListMultipartUploadsRequest.builder().bucket(bucket.name())
+        ListMultipartUploadsRequest.Builder request = ListMultipartUploadsRequest.builder().bucket(bucket.name())
                 .prefix(bucket.target().prefix() + prefix).maxUploads(limit);
         switch (after) {
             case ListCursor.Start _ -> {
             }
-            case ListCursor.AfterKey key -> ask.keyMarker(bucket.key(key.key()));
-            case ListCursor.AfterItem item -> ask.keyMarker(bucket.key(item.key())).uploadIdMarker(item.id());
+            case ListCursor.AfterKey key -> request.keyMarker(bucket.key(key.key()));
+            case ListCursor.AfterItem item -> request.keyMarker(bucket.key(item.key())).uploadIdMarker(item.id());
         }
         while (true) {
-            ListMultipartUploadsResponse answer = page("listing the uploads of bucket " + bucket.name(),
-                    () -> bucket.client().listMultipartUploads(ask.build()), () -> ask.encodingType(EncodingType.URL));
+            ListMultipartUploadsResponse answer = fetchPage("listing the uploads of bucket " + bucket.name(),
+                    () -> bucket.client().listMultipartUploads(request.build()), () -> request.encodingType(EncodingType.URL));
             List<UploadListing.Open> open = new ArrayList<>();
             answer.uploads().forEach(upload -> bucket.key(upload.key()).ifPresent(key -> open
                     .add(new UploadListing.Open(new UploadId(key, upload.uploadId()), upload.initiated()))));
@@ -180,16 +180,16 @@ final class S3Listings {
                 UploadId last = open.getLast().upload();
                 return new UploadListing(open, Optional.of(new ListCursor.AfterItem(last.key(), last.id())));
             }
-            ask.keyMarker(answer.nextKeyMarker()).uploadIdMarker(answer.nextUploadIdMarker());
+            request.keyMarker(answer.nextKeyMarker()).uploadIdMarker(answer.nextUploadIdMarker());
         }
     }
 
     /** MinIO lists the uploads of one whole key, or else those of the whole bucket. It, SeaweedFS and Garage keep no order. */
-    private UploadListing uploadsAmongAll(String prefix, ListCursor after, int limit) throws CloudException {
-        ListMultipartUploadsRequest.Builder ask = ListMultipartUploadsRequest.builder().bucket(bucket.name());
+    private UploadListing pageUploadsLocally(String prefix, ListCursor after, int limit) throws CloudException {
+        ListMultipartUploadsRequest.Builder request = ListMultipartUploadsRequest.builder().bucket(bucket.name());
         Comparator<UploadId> order = Comparator.comparing(UploadId::key).thenComparing(UploadId::id);
-        List<UploadListing.Open> open = page("listing the uploads of bucket " + bucket.name(),
-                () -> bucket.client().listMultipartUploads(ask.build()), () -> ask.encodingType(EncodingType.URL))
+        List<UploadListing.Open> open = fetchPage("listing the uploads of bucket " + bucket.name(),
+                () -> bucket.client().listMultipartUploads(request.build()), () -> request.encodingType(EncodingType.URL))
                 .uploads().stream().filter(upload -> upload.key().startsWith(bucket.target().prefix() + prefix))
                 .flatMap(upload -> bucket.key(upload.key())
                         .map(key -> new UploadListing.Open(new UploadId(key, upload.uploadId()), upload.initiated()))

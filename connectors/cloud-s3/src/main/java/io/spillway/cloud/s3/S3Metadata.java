@@ -26,9 +26,9 @@ final class S3Metadata {
     static final String DIALECT = "spillway-dialect";
 
     /** The header budget for the object's name and label. */
-    private static final int MOST_HEADER_BYTES = 5000;
+    private static final int MAX_HEADER_BYTES = 5000;
     /** "x-amz-meta-" twice, and what separates headers. */
-    private static final int HEADER_FRAME = 27;
+    private static final int HEADER_OVERHEAD_BYTES = 27;
 
     private S3Metadata() {}
 
@@ -36,15 +36,15 @@ final class S3Metadata {
      * Trims a label to S3's limits and adds our own metadata. S3 allows 2 KB of metadata, and 8 KB of headers including
      * signature and session token.
      */
-    static CloudLabel fitting(String inBucket, CloudLabel label, Map<String, String> own) {
+    static CloudLabel fitToLimits(String inBucket, CloudLabel label, Map<String, String> own) {
         Map<String, String> others = new HashMap<>(label.metadata());
         others.keySet().removeAll(Set.of(CRC32C, PART_BYTES, DIALECT));
         int name = URLEncoder.encode(inBucket, UTF_8).length();
         int used = own.entrySet().stream().mapToInt(pair -> pair.getKey().length() + pair.getValue().length()).sum();
         // The signature repeats the names.
         CloudLabel fitting = new CloudLabel(label.mark(), label.headers(), others)
-                .within(new CloudLabel.Room(100, 2000 - used, MOST_HEADER_BYTES - name,
-                        (header, value) -> 2 * header.length() + value.length() + HEADER_FRAME));
+                .within(new CloudLabel.Room(100, 2000 - used, MAX_HEADER_BYTES - name,
+                        (header, value) -> 2 * header.length() + value.length() + HEADER_OVERHEAD_BYTES));
         Map<String, String> all = new HashMap<>(fitting.metadata());
         all.putAll(own);
         return new CloudLabel(fitting.mark(), fitting.headers(), all);
@@ -59,15 +59,15 @@ final class S3Metadata {
     /**
      * Returns the object's checksum. It ignores the dialect, so that it stays the same when the service gains features.
      */
-    static Optional<Checksum> evidence(HeadObjectResponse head) {
-        Optional<Checksum> declared = declared(head);
+    static Optional<Checksum> checksumOf(HeadObjectResponse head) {
+        Optional<Checksum> declared = declaredChecksum(head);
         if (declared.isPresent()) {
             return declared;
         }
         if (head.checksumCRC32C() == null) {
             // Format 1 stored single uploads with a SHA-256, and multipart ones with a CRC-64/NVME of all their bytes.
-            return whole(Checksum.Algorithm.SHA256, head.checksumSHA256(), head)
-                    .or(() -> whole(Checksum.Algorithm.CRC64NVME, head.checksumCRC64NVME(), head));
+            return wholeObjectChecksum(Checksum.Algorithm.SHA256, head.checksumSHA256(), head)
+                    .or(() -> wholeObjectChecksum(Checksum.Algorithm.CRC64NVME, head.checksumCRC64NVME(), head));
         }
         String[] valueAndParts = head.checksumCRC32C().split("-", 2);
         Optional<String> partBytes = get(head, PART_BYTES).filter(bytes -> bytes.matches("[1-9][0-9]{0,11}"));
@@ -81,14 +81,14 @@ final class S3Metadata {
                 : hex(valueAndParts[0]).map(Checksum::crc32c);
     }
 
-    private static Optional<Checksum> whole(Checksum.Algorithm algorithm, @Nullable String base64,
+    private static Optional<Checksum> wholeObjectChecksum(Checksum.Algorithm algorithm, @Nullable String base64,
             HeadObjectResponse head) {
         return hex(base64, algorithm).filter(_ -> head.checksumType() != ChecksumType.COMPOSITE)
                 .map(hex -> new Checksum(algorithm, Checksum.Coverage.WHOLE, hex));
     }
 
     /** The CRC-32C that the writer has declared. The service does not vouch for it. */
-    static Optional<Checksum> declared(HeadObjectResponse head) {
+    static Optional<Checksum> declaredChecksum(HeadObjectResponse head) {
         return get(head, CRC32C).filter(hex -> hex.matches("[0-9a-f]{8}")).map(Checksum::crc32c);
     }
 

@@ -30,9 +30,9 @@ import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 /** Storing objects: small ones in one request, with a checksum that the service verifies. */
 final class S3Puts {
     /** The remedy where a service does less than its target's dialect says. */
-    static final String DETECT = "find out what it can do with: spillway target add NAME --type s3 --detect";
+    static final String DETECT_REMEDY = "find out what it can do with: spillway target add NAME --type s3 --detect";
 
-    private static final int TRAILER_FROM = 1 << 20;
+    private static final int MIN_BYTES_FOR_TRAILER = 1 << 20;
 
     private final S3Bucket bucket;
     private final S3Reads reads;
@@ -48,7 +48,7 @@ final class S3Puts {
             throws CloudException, IOException {
         requireSupported(key, condition);
         if (source.length() > S3CloudStore.MAX_OBJECT_BYTES) {
-            throw new CloudException.Refused(bucket.doing("storing", key),
+            throw new CloudException.Refused(bucket.describeOperation("storing", key),
                     "it has " + source.length() + " bytes, and S3 takes " + S3CloudStore.MAX_OBJECT_BYTES);
         }
         try {
@@ -58,7 +58,7 @@ final class S3Puts {
         } catch (CloudException.NotFound e) {
             if (condition instanceof PutCondition.IfVersion) {
                 throw new CloudException.PreconditionFailed(
-                        bucket.doing("storing", key) + ": the key holds nothing", e);
+                        bucket.describeOperation("storing", key) + ": the key holds nothing", e);
             }
             throw new CloudException.OutcomeUnknown(e.getMessage() + " while it was stored", e);
         }
@@ -70,7 +70,7 @@ final class S3Puts {
 
     private void requireSupported(CloudKey key, PutCondition condition) throws CloudException {
         if (!bucket.settings().conditionalWrites().conditions().contains(condition.kind())) {
-            throw new CloudException.Refused(bucket.doing("storing", key),
+            throw new CloudException.Refused(bucket.describeOperation("storing", key),
                     "the target's settings say that it does not support conditional writes");
         }
     }
@@ -82,12 +82,12 @@ final class S3Puts {
         if (key.equals(TargetOwnership.MARKER) && !bucket.dialect().equals(S3Dialect.AWS)) {
             own.put(S3Metadata.DIALECT, bucket.dialect().toString());
         }
-        CloudLabel label = S3Metadata.fitting(bucket.key(key), source.label(), own);
+        CloudLabel label = S3Metadata.fitToLimits(bucket.key(key), source.label(), own);
         PutObjectRequest.Builder put = PutObjectRequest.builder().bucket(bucket.name()).key(bucket.key(key))
                 .storageClass(bucket.settings().classOf(key))
-                .overrideConfiguration(bucket.upload(source, condition))
+                .overrideConfiguration(bucket.uploadOverrides(source, condition))
                 .metadata(label.pairs());
-        hand(label, Map.of(CloudLabel.CONTENT_TYPE, put::contentType, "cache-control", put::cacheControl,
+        applyHeaders(label, Map.of(CloudLabel.CONTENT_TYPE, put::contentType, "cache-control", put::cacheControl,
                 "content-disposition", put::contentDisposition, "content-encoding", put::contentEncoding,
                 "content-language", put::contentLanguage));
         switch (condition) {
@@ -99,7 +99,7 @@ final class S3Puts {
         SourceStretch sent = new SourceStretch(key, source, 0, source.length());
         if (readsBack) {
             put.contentMD5(S3Bucket.base64(md5(key, source, sent)));
-        } else if (checksumTrails(source)) {
+        } else if (usesTrailingChecksum(source)) {
             put.checksumAlgorithm(ChecksumAlgorithm.CRC32_C);
         } else {
             requireDigest(key, source, sent);
@@ -107,21 +107,21 @@ final class S3Puts {
         }
         PutObjectResponse answer;
         try (Lane.Slot slot = bucket.line().uploads().takeIfLarge(source.length())) {
-            answer = slot.send(() -> S3Exceptions.call(bucket.doing("storing", key), S3Exceptions.Effect.VISIBLE,
-                    () -> bucket.client().putObject(put.build(), SentBytes.body(sent))));
+            answer = slot.send(() -> S3Exceptions.call(bucket.describeOperation("storing", key), S3Exceptions.Effect.VISIBLE,
+                    () -> bucket.client().putObject(put.build(), S3UploadBody.body(sent))));
         } catch (CloudException e) {
             sent.rethrow();
             throw e;
         }
         return readsBack
-                ? reads.confirm(key, answer.versionId(), answer.eTag(), source.length(),
+                ? reads.confirmUpload(key, answer.versionId(), answer.eTag(), source.length(),
                         Checksum.crc32c(source.crc32c()), false)
-                : stored(key, source, answer);
+                : verifyResponse(key, source, answer);
     }
 
     /** A checksum before the bytes would have a pack encrypted twice. Trailers are known to work where parts use them. */
-    private boolean checksumTrails(CloudSource source) {
-        return source.length() >= TRAILER_FROM && source.isAuthentic()
+    private boolean usesTrailingChecksum(CloudSource source) {
+        return source.length() >= MIN_BYTES_FOR_TRAILER && source.isAuthentic()
                 && source.knownCrc32c(0, source.length()).isEmpty()
                 && bucket.dialect().multipart() != Verification.READ_BACK
                 && !bucket.dialect().has(Deviation.NO_TRAILERS);
@@ -136,8 +136,8 @@ final class S3Puts {
     }
 
     /** Passes each of the label's headers to its setter. */
-    static void hand(CloudLabel label, Map<String, Consumer<String>> takes) {
-        takes.forEach((name, taking) -> Optional.ofNullable(label.headers().get(name)).ifPresent(taking));
+    static void applyHeaders(CloudLabel label, Map<String, Consumer<String>> setters) {
+        setters.forEach((name, setter) -> Optional.ofNullable(label.headers().get(name)).ifPresent(setter));
     }
 
     /**
@@ -154,14 +154,14 @@ final class S3Puts {
         CorruptSourceException.requireCrc32c(key, source, crc32c);
     }
 
-    private StoredObject stored(CloudKey key, CloudSource source, PutObjectResponse answer)
+    private StoredObject verifyResponse(CloudKey key, CloudSource source, PutObjectResponse answer)
             throws CloudException, IOException {
         Checksum sent = Checksum.crc32c(source.crc32c());
         Optional<Checksum> evidence = S3Metadata.hex(answer.checksumCRC32C()).map(Checksum::crc32c);
         if (!evidence.equals(Optional.of(sent))) {
-            throw new CloudException.Corrupt(bucket.doing("storing", key) + ": the service answered CRC-32C "
+            throw new CloudException.Corrupt(bucket.describeOperation("storing", key) + ": the service answered CRC-32C "
                     + evidence.map(Checksum::hex).orElse("nothing") + " and not " + sent.hex()
-                    + "; " + DETECT);
+                    + "; " + DETECT_REMEDY);
         }
         return new StoredObject(key, bucket.version(answer.versionId()), S3Bucket.unquoted(answer.eTag()),
                 source.length(), evidence, S3Bucket.date(answer.sdkHttpResponse()), source.label().mark(),

@@ -32,12 +32,12 @@ import software.amazon.awssdk.services.s3.model.ObjectLockLegalHoldStatus;
 /** Opening and describing objects. */
 final class S3Reads {
     /** A move checks its object again within minutes. This many entries take about a megabyte. */
-    private static final int REMEMBERED = 4096;
+    private static final int VERIFIED_CACHE_SIZE = 4096;
     private static final int BUFFER_BYTES = 64 << 10;
 
     private final S3Bucket bucket;
     /** Objects that were read back and found right, the oldest first. */
-    private final Set<ExactRef> readBack = Collections.synchronizedSet(new LinkedHashSet<>());
+    private final Set<ExactRef> verifiedRefs = Collections.synchronizedSet(new LinkedHashSet<>());
 
     S3Reads(S3Bucket bucket) {
         this.bucket = bucket;
@@ -54,8 +54,8 @@ final class S3Reads {
         if (range instanceof ReadRange.Part part) {
             get.range("bytes=" + part.offset() + "-" + (part.end() - 1));
         }
-        String doing = bucket.doing("reading", ref.key());
-        requirePossible(doing, ref);
+        String doing = bucket.describeOperation("reading", ref.key());
+        rejectStrayVersion(doing, ref);
         ResponseInputStream<GetObjectResponse> body;
         try {
             body = S3Exceptions.call(doing, S3Exceptions.Effect.NONE, () -> bucket.client().getObject(get.build()));
@@ -90,32 +90,32 @@ final class S3Reads {
 
     /** Describes an object by its headers alone. */
     StoredObject recorded(CloudRef ref) throws CloudException {
-        return stored(ref, head(ref));
+        return toStoredObject(ref, head(ref));
     }
 
     /** Describes an object, and reads it back if its checksum is only declared and this store has not verified it lately. */
     StoredObject stat(CloudRef ref) throws CloudException {
         HeadObjectResponse head = head(ref);
-        StoredObject stored = stored(ref, head);
-        Optional<Checksum> declared = S3Metadata.declared(head);
-        if (declared.isPresent() && !readBack.contains(stored.ref())) {
-            requireBytes(stored, declared.get());
+        StoredObject stored = toStoredObject(ref, head);
+        Optional<Checksum> declared = S3Metadata.declaredChecksum(head);
+        if (declared.isPresent() && !verifiedRefs.contains(stored.ref())) {
+            verifyByReadBack(stored, declared.get());
             remember(stored.ref());
         }
         return stored;
     }
 
     private void remember(ExactRef ref) {
-        synchronized (readBack) {
-            readBack.add(ref);
-            if (readBack.size() > REMEMBERED) {
-                readBack.remove(readBack.iterator().next());
+        synchronized (verifiedRefs) {
+            verifiedRefs.add(ref);
+            if (verifiedRefs.size() > VERIFIED_CACHE_SIZE) {
+                verifiedRefs.remove(verifiedRefs.iterator().next());
             }
         }
     }
 
     /** Reads the whole object, and compares its CRC-32C. */
-    void requireBytes(StoredObject stored, Checksum expected) throws CloudException {
+    void verifyByReadBack(StoredObject stored, Checksum expected) throws CloudException {
         RunningChecksum crc = RunningChecksum.of(Checksum.Algorithm.CRC32C);
         ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
         try (CloudContent content = open(stored.ref().ref(), ReadRange.WHOLE)) {
@@ -126,7 +126,7 @@ final class S3Reads {
         String found = crc.hex();
         if (!found.equals(expected.hex())) {
             throw new CloudException.Corrupt(
-                    bucket.doing("reading back", stored.key()) + ": its bytes have the CRC-32C "
+                    bucket.describeOperation("reading back", stored.key()) + ": its bytes have the CRC-32C "
                             + found + ", not " + expected.hex());
         }
     }
@@ -136,17 +136,17 @@ final class S3Reads {
      *
      * @param lastByte whether to apply {@link LastByte} too
      */
-    StoredObject confirm(CloudKey key, @Nullable String version, @Nullable String etag, long length, Checksum sent,
+    StoredObject confirmUpload(CloudKey key, @Nullable String version, @Nullable String etag, long length, Checksum sent,
             boolean lastByte)
             throws CloudException {
         StoredObject stored;
         try {
             if (etag == null) {
-                throw new CloudException.Corrupt(bucket.doing("storing", key) + ": the service answered no entity tag");
+                throw new CloudException.Corrupt(bucket.describeOperation("storing", key) + ": the service answered no entity tag");
             }
             ExactRef ref = new ExactRef(key, Generation.Exact.of(bucket.version(version), S3Bucket.unquoted(etag)));
             // In an unversioned bucket, an earlier write of the same bytes had the same ETag.
-            readBack.remove(ref);
+            verifiedRefs.remove(ref);
             if (lastByte) {
                 LastByte.require(this::open, ref.ref(), length);
             }
@@ -155,19 +155,19 @@ final class S3Reads {
             throw e;
         } catch (CloudException e) {
             throw new CloudException.OutcomeUnknown(
-                    bucket.doing("storing", key) + ": stored, but not confirmed: " + e.getMessage(), e);
+                    bucket.describeOperation("storing", key) + ": stored, but not confirmed: " + e.getMessage(), e);
         }
         if (stored.length() != length || !stored.evidence().equals(Optional.of(sent))) {
-            throw new CloudException.Corrupt(bucket.doing("storing", key) + ": the service keeps " + stored.length()
+            throw new CloudException.Corrupt(bucket.describeOperation("storing", key) + ": the service keeps " + stored.length()
                     + " bytes of " + stored.evidence().map(Checksum::toString).orElse("no checksum") + ", not " + length
-                    + " of " + sent + "; " + S3Puts.DETECT);
+                    + " of " + sent + "; " + S3Puts.DETECT_REMEDY);
         }
         return stored;
     }
 
     HeadObjectResponse head(CloudRef ref) throws CloudException {
-        String doing = bucket.doing("asking for", ref.key());
-        requirePossible(doing, ref);
+        String doing = bucket.describeOperation("asking for", ref.key());
+        rejectStrayVersion(doing, ref);
         HeadObjectRequest.Builder head = HeadObjectRequest.builder().bucket(bucket.name()).key(bucket.key(ref.key()));
         if (!bucket.dialect().has(S3Dialect.Deviation.NO_CHECKSUMS)) {
             head.checksumMode(ChecksumMode.ENABLED);
@@ -184,19 +184,19 @@ final class S3Reads {
             requireGeneration(doing, ref, answer.eTag(), answer.versionId());
             return answer;
         } catch (CloudException.NotFound e) {
-            bucket.prove();
+            bucket.requireBucketExists();
             throw e;
         } catch (CloudException.PreconditionFailed e) {
             requireKey(ref);
             throw e;
         } catch (CloudException.Refused e) {
-            explain(ref);
+            diagnoseWithGet(ref);
             throw e;
         }
     }
 
     /** An answer to HEAD has no body, so a 400 does not say why. The same request as a GET does. */
-    private void explain(CloudRef ref) throws CloudException {
+    private void diagnoseWithGet(CloudRef ref) throws CloudException {
         try {
             open(ref, ReadRange.WHOLE).close();
         } catch (CloudException.Archived _) {
@@ -205,7 +205,7 @@ final class S3Reads {
     }
 
     /** A service with stray version ids ignores the one that it is asked for. */
-    private void requirePossible(String doing, CloudRef ref) throws CloudException {
+    private void rejectStrayVersion(String doing, CloudRef ref) throws CloudException {
         if (ref.generation() instanceof Generation.Version
                 && bucket.dialect().has(S3Dialect.Deviation.STRAY_VERSION_IDS)) {
             throw new CloudException.NotFound(doing + ": the bucket has no versions");
@@ -232,13 +232,13 @@ final class S3Reads {
         }
     }
 
-    private StoredObject stored(CloudRef ref, HeadObjectResponse head) throws CloudException {
+    private StoredObject toStoredObject(CloudRef ref, HeadObjectResponse head) throws CloudException {
         if (head.contentLength() == null || head.eTag() == null) {
             throw new CloudException.Corrupt(
                     "the service describes \"" + ref.key() + "\" without its length or its entity tag");
         }
         return new StoredObject(ref.key(), bucket.version(head.versionId()), S3Bucket.unquoted(head.eTag()),
-                head.contentLength(), S3Metadata.evidence(head),
+                head.contentLength(), S3Metadata.checksumOf(head),
                 head.lastModified() == null ? Instant.EPOCH : head.lastModified(),
                 S3Metadata.get(head, CloudLabel.MARK),
                 head.objectLockLegalHoldStatus() == ObjectLockLegalHoldStatus.ON

@@ -65,15 +65,15 @@ final class S3Removals {
                         : new Removal.Gone(ref);
             }
             return new Removal.Failed(ref, new CloudException.PreconditionFailed(
-                    bucket.doing("removing", ref.key()) + ": a different object has that key"));
+                    bucket.describeOperation("removing", ref.key()) + ": a different object has that key"));
         } catch (CloudException.NotFound _) {
-            return withoutEarlyOne(ref);
+            return resultWithoutNullVersion(ref);
         } catch (CloudException e) {
             return new Removal.Failed(ref, e);
         }
     }
 
-    private Removal withoutEarlyOne(ExactRef ref) {
+    private Removal resultWithoutNullVersion(ExactRef ref) {
         try {
             reads.recorded(CloudRef.newest(ref.key()));
             return wrongKind(ref, "the bucket keeps versions; name one by its id");
@@ -99,7 +99,7 @@ final class S3Removals {
         if (error == null) {
             return new Removal.Gone(ref);
         }
-        String doing = bucket.doing("removing", ref.key());
+        String doing = bucket.describeOperation("removing", ref.key());
         return switch (error.code()) {
             case "NoSuchKey", "NoSuchVersion" -> new Removal.Gone(ref);
             case "AccessDenied" -> new Removal.Failed(ref, new CloudException.AccessDenied(
@@ -132,7 +132,7 @@ final class S3Removals {
                 // Versioning has been enabled since the bucket was last checked.
                 return deleteUnversioned(ref, tagged);
             }
-            S3Exceptions.call(bucket.doing("removing", ref.key()), S3Exceptions.Effect.VISIBLE,
+            S3Exceptions.call(bucket.describeOperation("removing", ref.key()), S3Exceptions.Effect.VISIBLE,
                     () -> bucket.client().deleteObject(
                             delete -> delete.bucket(bucket.name()).key(bucket.key(ref.key()))));
             return new Removal.Gone(ref);
@@ -144,6 +144,6 @@ final class S3Removals {
     }
 
     private Removal wrongKind(ExactRef ref, String reason) {
-        return new Removal.Failed(ref, new CloudException.Refused(bucket.doing("removing", ref.key()), reason));
+        return new Removal.Failed(ref, new CloudException.Refused(bucket.describeOperation("removing", ref.key()), reason));
     }
 }

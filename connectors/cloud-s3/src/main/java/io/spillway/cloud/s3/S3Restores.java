@@ -33,11 +33,11 @@ final class S3Restores {
             case Generation.Version version -> head.versionId(version.id());
             case Generation.Tagged tagged -> head.ifMatch(S3Bucket.quoted(tagged.etag()));
         }
-        String doing = bucket.doing("asking for the restore of", ref.key());
+        String doing = bucket.describeOperation("asking for the restore of", ref.key());
         HeadObjectResponse answer = S3Exceptions.call(doing, S3Exceptions.Effect.NONE,
                 () -> bucket.client().headObject(head.build()));
         if (answer.restore() != null) {
-            return restored(doing, answer.restore());
+            return parseRestoreHeader(doing, answer.restore());
         }
         // Intelligent-Tiering reports archival in the archive status, not in the storage class.
         boolean archived = answer.archiveStatus() != null || (answer.storageClassAsString() != null
@@ -45,7 +45,7 @@ final class S3Restores {
         return archived ? new Readable.Archived() : new Readable.Always();
     }
 
-    private static Readable restored(String doing, String header) throws CloudException {
+    private static Readable parseRestoreHeader(String doing, String header) throws CloudException {
         Matcher over = RESTORED.matcher(header);
         if (!over.find()) {
             return new Readable.Soon();
@@ -67,7 +67,7 @@ final class S3Restores {
                             case STANDARD -> Tier.STANDARD;
                             // Deep archive tiers have no expedited retrieval.
                             case EXPEDITED ->
-                                tiering || bucket.settings().classOf(ref.key()).equals(S3StorageClass.DEEPEST)
+                                tiering || bucket.settings().classOf(ref.key()).equals(S3StorageClass.DEEP_ARCHIVE)
                                         ? Tier.STANDARD
                                         : Tier.EXPEDITED;
                         })));
@@ -75,7 +75,7 @@ final class S3Restores {
             restore.versionId(version.id());
         }
         // A restore request is idempotent, so a lost response is harmless.
-        S3Exceptions.call(bucket.doing("restoring", ref.key()), S3Exceptions.Effect.NONE, () -> {
+        S3Exceptions.call(bucket.describeOperation("restoring", ref.key()), S3Exceptions.Effect.NONE, () -> {
             try {
                 return bucket.client().restoreObject(restore.build());
             } catch (S3Exception e) {

@@ -25,10 +25,10 @@ record S3Retention(S3Bucket bucket, S3Reads reads) {
                     : ObjectLockSupport.NOT_ENABLED;
         } catch (CloudException.NotFound | CloudException.Refused _) {
             // The bucket has no such configuration, or the service no such call; unless the bucket itself is in trouble.
-            bucket.prove();
+            bucket.requireBucketExists();
             return ObjectLockSupport.NOT_ENABLED;
         } catch (CloudException.AccessDenied _) {
-            bucket.prove();
+            bucket.requireBucketExists();
             return ObjectLockSupport.NOT_PERMITTED;
         }
     }
@@ -41,7 +41,7 @@ record S3Retention(S3Bucket bucket, S3Reads reads) {
         }
         // Some services keep whole seconds only.
         Instant end = until.plusNanos(999_999_999).truncatedTo(ChronoUnit.SECONDS);
-        S3Exceptions.call(bucket.doing("locking", ref.key()), S3Exceptions.Effect.NONE,
+        S3Exceptions.call(bucket.describeOperation("locking", ref.key()), S3Exceptions.Effect.NONE,
                 () -> bucket.client().putObjectRetention(put -> put.bucket(bucket.name()).key(bucket.key(ref.key()))
                         .versionId(bucket.version(now.versionId()).orElse(null))
                         .retention(lock -> lock.mode(ObjectLockRetentionMode.COMPLIANCE).retainUntilDate(end))));

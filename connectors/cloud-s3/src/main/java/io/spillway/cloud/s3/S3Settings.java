@@ -14,13 +14,13 @@ import io.spillway.line.Line;
  * How a bucket is used; may change while the target stays the same.
  *
  * @param storageClass S3's name of the class that objects are stored in
- * @param archived the keys of object data; where the class has a minimum storage duration, all else is stored in
+ * @param holdsObjectData the keys of object data; where the class has a minimum storage duration, all else is stored in
  *        {@code STANDARD}, because backups are replaced within minutes and must be readable at once
  * @param dialect how the service differs from AWS
  * @param parts how large objects are cut
  * @param limits what bounds every call
  */
-public record S3Settings(String storageClass, Predicate<CloudKey> archived, S3Dialect dialect,
+public record S3Settings(String storageClass, Predicate<CloudKey> holdsObjectData, S3Dialect dialect,
         Parts parts, Limits limits) {
     /** Whether a put may carry a condition. */
     public enum ConditionalWrites {
@@ -42,14 +42,14 @@ public record S3Settings(String storageClass, Predicate<CloudKey> archived, S3Di
      */
     public record Parts(long resumableFrom, long partBytes) {
         /** S3's own limits. */
-        static final long LEAST = 5L << 20;
-        static final long MOST_SINGLE = 5L << 30;
+        static final long MIN_PART_BYTES = 5L << 20;
+        static final long MAX_REQUEST_BYTES = 5L << 30;
 
         public Parts {
-            if (partBytes < LEAST || partBytes > MOST_SINGLE) {
+            if (partBytes < MIN_PART_BYTES || partBytes > MAX_REQUEST_BYTES) {
                 throw new IllegalArgumentException("part-bytes: S3 takes parts of 5 MiB to 5 GiB, not " + partBytes);
             }
-            if (resumableFrom < LEAST || resumableFrom > MOST_SINGLE) {
+            if (resumableFrom < MIN_PART_BYTES || resumableFrom > MAX_REQUEST_BYTES) {
                 throw new IllegalArgumentException(
                         "resumable-from: 5 MiB to 5 GiB, S3's limit of a single put, not " + resumableFrom);
             }
@@ -59,20 +59,20 @@ public record S3Settings(String storageClass, Predicate<CloudKey> archived, S3Di
     /**
      * Timeouts and retry limits.
      *
-     * @param silence the longest wait without progress in either direction; {@link CompletionAwaitingClient} extends it
+     * @param idleTimeout the longest wait without progress in either direction; {@link CompletionAwaitingClient} extends it
      *     for multipart completions
-     * @param attempt the limit of one attempt until its response starts; it does not apply to uploads
-     * @param call the limit of all attempts together
+     * @param attemptTimeout the limit of one attempt until its response starts; it does not apply to uploads
+     * @param callTimeout the limit of all attempts together
      * @param attempts the maximum, including the first
      * @param connections the pool size; multipart completions have a second pool
      */
-    public record Limits(Duration connect, Duration silence, Duration attempt, Duration call, int attempts,
+    public record Limits(Duration connectTimeout, Duration idleTimeout, Duration attemptTimeout, Duration callTimeout, int attempts,
             int connections) {
         public static final Limits DEFAULT = new Limits(Duration.ofSeconds(5), Duration.ofSeconds(30),
                 Duration.ofMinutes(2), Duration.ofMinutes(5), 3, Line.CONNECTIONS);
 
         public Limits {
-            if (attempts < 1 || connections < 1 || attempt.compareTo(call) > 0) {
+            if (attempts < 1 || connections < 1 || attemptTimeout.compareTo(callTimeout) > 0) {
                 throw new IllegalArgumentException(
                         "limits: attempts and connections are at least 1, and an attempt no longer than its call");
             }
@@ -102,13 +102,13 @@ public record S3Settings(String storageClass, Predicate<CloudKey> archived, S3Di
                 : ConditionalWrites.SUPPORTED;
     }
 
-    public S3Settings with(S3Dialect other) {
-        return new S3Settings(storageClass, archived, other, parts, limits);
+    public S3Settings withDialect(S3Dialect other) {
+        return new S3Settings(storageClass, holdsObjectData, other, parts, limits);
     }
 
     /** The class in which the object of this key is stored. */
     String classOf(CloudKey key) {
-        return S3StorageClass.hasMinimumDuration(storageClass) && !archived.test(key)
+        return S3StorageClass.hasMinimumDuration(storageClass) && !holdsObjectData.test(key)
                 ? S3StorageClass.STANDARD
                 : storageClass;
     }

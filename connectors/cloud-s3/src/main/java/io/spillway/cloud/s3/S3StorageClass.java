@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 public final class S3StorageClass {
     static final String STANDARD = "STANDARD";
     static final String INTELLIGENT_TIERING = "INTELLIGENT_TIERING";
-    static final String DEEPEST = "DEEP_ARCHIVE";
-    private static final Set<String> READ_AT_ONCE = Set.of(STANDARD, "STANDARD_IA", "ONEZONE_IA",
+    static final String DEEP_ARCHIVE = "DEEP_ARCHIVE";
+    private static final Set<String> ONLINE_CLASSES = Set.of(STANDARD, "STANDARD_IA", "ONEZONE_IA",
             INTELLIGENT_TIERING, "GLACIER_IR", "REDUCED_REDUNDANCY");
-    private static final Set<String> RESTORED_FIRST = Set.of("GLACIER", DEEPEST);
+    private static final Set<String> ARCHIVE_CLASSES = Set.of("GLACIER", DEEP_ARCHIVE);
 
     private S3StorageClass() {}
 
@@ -24,11 +24,11 @@ public final class S3StorageClass {
      * @throws IllegalArgumentException if the class is probably one of S3's misspelt, which would cost money unseen
      */
     public static String storedFor(String shown) {
-        if (READ_AT_ONCE.contains(shown) || isArchive(shown)) {
+        if (ONLINE_CLASSES.contains(shown) || isArchive(shown)) {
             return shown;
         }
-        String folded = folded(shown);
-        if (all().anyMatch(known -> folded.equals(folded(known)))) {
+        String folded = normalize(shown);
+        if (all().anyMatch(known -> folded.equals(normalize(known)))) {
             throw new IllegalArgumentException("S3 spells its storage classes as follows: " + new TreeSet<>(all().toList()));
         }
         return STANDARD;
@@ -36,7 +36,7 @@ public final class S3StorageClass {
 
     /** Whether objects of the class have to be restored before they are read. */
     public static boolean isArchive(String storageClass) {
-        return RESTORED_FIRST.contains(storageClass);
+        return ARCHIVE_CLASSES.contains(storageClass);
     }
 
     /** Whether an object is billed for 30 days or more, however soon it is deleted. */
@@ -45,10 +45,10 @@ public final class S3StorageClass {
     }
 
     private static Stream<String> all() {
-        return Stream.concat(READ_AT_ONCE.stream(), RESTORED_FIRST.stream());
+        return Stream.concat(ONLINE_CLASSES.stream(), ARCHIVE_CLASSES.stream());
     }
 
-    private static String folded(String name) {
+    private static String normalize(String name) {
         return name.toUpperCase(Locale.ROOT).replaceAll("[^A-Z]", "");
     }
 }

@@ -124,12 +124,12 @@ public final class S3TargetProvider implements TargetProvider {
                 throw new InvalidTargetException(
                         "--detect writes to the target, which this site only reads; leave it out");
             }
-            return known.isPresent() ? withNotedDialect(request, settings) : discoverExisting(request, settings);
+            return known.isPresent() ? withRecordedDialect(request, settings) : discoverExisting(request, settings);
         }
         if (known.isPresent() && !asked) {
-            return with(settings, dialect(known.get()));
+            return withDialect(settings, dialect(known.get()));
         }
-        Map<String, String> located = located(request, settings);
+        Map<String, String> located = withDetectedRegion(request, settings);
         if (!settings.containsKey(TargetOptions.ENDPOINT)) {
             return located;
         }
@@ -140,24 +140,24 @@ public final class S3TargetProvider implements TargetProvider {
                     "the service no longer verifies the CRC-32C by which the objects in this target are"
                             + " known; see what has changed there, or in a proxy on the way");
         }
-        return with(located, found);
+        return withDialect(located, found);
     }
 
     @Override
     public Map<String, String> discoverExisting(TargetOptions request, Map<String, String> settings)
             throws InvalidTargetException, CloudException {
-        return withNotedDialect(request, located(request, settings));
+        return withRecordedDialect(request, withDetectedRegion(request, settings));
     }
 
-    private static Map<String, String> withNotedDialect(TargetOptions request, Map<String, String> located)
+    private static Map<String, String> withRecordedDialect(TargetOptions request, Map<String, String> located)
             throws InvalidTargetException, CloudException {
         return located.containsKey(TargetOptions.ENDPOINT)
-                ? with(located, S3Detection.noted(target(located), access(located, request::credentials)))
+                ? withDialect(located, S3Detection.readRecordedDialect(target(located), access(located, request::credentials)))
                 : located;
     }
 
     /** Follows the bucket to its region, unless the operator has named another one. */
-    private static Map<String, String> located(TargetOptions request, Map<String, String> settings)
+    private static Map<String, String> withDetectedRegion(TargetOptions request, Map<String, String> settings)
             throws InvalidTargetException, CloudException {
         String region = S3Detection.region(target(settings), access(settings, request::credentials));
         if (request.setting(TargetOptions.REGION).filter(given -> !given.equals(region)).isPresent()) {
@@ -169,7 +169,7 @@ public final class S3TargetProvider implements TargetProvider {
         return located;
     }
 
-    private static Map<String, String> with(Map<String, String> settings, S3Dialect dialect)
+    private static Map<String, String> withDialect(Map<String, String> settings, S3Dialect dialect)
             throws InvalidTargetException {
         if (dialect.multipart() == Verification.READ_BACK
                 && S3StorageClass.isArchive(new TargetSettings(settings).get(STORED_CLASS))) {

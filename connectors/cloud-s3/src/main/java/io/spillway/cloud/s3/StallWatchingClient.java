@@ -24,24 +24,24 @@ import software.amazon.awssdk.utils.AttributeMap;
  * cut off a slow line that makes progress. The HTTP client reads the body in small pieces, so the time between two reads is the time that
  * one write took.
  */
-record StallWatchingClient(SdkHttpClient client, Duration silence) implements SdkHttpClient {
-    private static final int LOOKS = 60;
+record StallWatchingClient(SdkHttpClient client, Duration idleTimeout) implements SdkHttpClient {
+    private static final int POLLS_PER_TIMEOUT = 60;
 
     /** The SDK closes an HTTP client only if it has built it. */
     record Factory(Function<Duration, SdkHttpClient.Builder<?>> withReadTimeout,
-            Duration silence) implements SdkHttpClient.Builder<Factory> {
+            Duration idleTimeout) implements SdkHttpClient.Builder<Factory> {
         @Override
         public SdkHttpClient buildWithDefaults(AttributeMap defaults) {
             return new CompletionAwaitingClient(
                     timeout -> new StallWatchingClient(withReadTimeout.apply(timeout).buildWithDefaults(defaults),
                             timeout),
-                    silence);
+                    idleTimeout);
         }
     }
 
     @Override
     public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
-        return request.contentStreamProvider().<ExecutableHttpRequest>map(body -> new Watched(request, body))
+        return request.contentStreamProvider().<ExecutableHttpRequest>map(body -> new WatchedRequest(request, body))
                 .orElseGet(() -> client.prepareRequest(request));
     }
 
@@ -55,7 +55,7 @@ record StallWatchingClient(SdkHttpClient client, Duration silence) implements Sd
         client.close();
     }
 
-    private final class Watched implements ExecutableHttpRequest {
+    private final class WatchedRequest implements ExecutableHttpRequest {
         private final ExecutableHttpRequest request;
         /** False before the first read, and during each: a source that keeps a rate limit is no stall. */
         private volatile boolean writing;
@@ -64,7 +64,7 @@ record StallWatchingClient(SdkHttpClient client, Duration silence) implements Sd
         private volatile boolean straggled;
         private final Optional<Lane.Slot> slot;
 
-        private Watched(HttpExecuteRequest unwatched, ContentStreamProvider body) {
+        private WatchedRequest(HttpExecuteRequest unwatched, ContentStreamProvider body) {
             // Any other request could leave a second version if it were repeated.
             boolean repeatable = unwatched.httpRequest().firstMatchingRawQueryParameter("partNumber").isPresent()
                     || unwatched.httpRequest().method() == SdkHttpMethod.PUT
@@ -86,7 +86,7 @@ record StallWatchingClient(SdkHttpClient client, Duration silence) implements Sd
                     throw new SocketTimeoutException("the request was far slower than the others");
                 }
                 if (stalled) {
-                    throw new SocketTimeoutException("the service was silent for " + silence.toSeconds() + " s");
+                    throw new SocketTimeoutException("the service was silent for " + idleTimeout.toSeconds() + " s");
                 }
                 throw e;
             } finally {
@@ -96,8 +96,8 @@ record StallWatchingClient(SdkHttpClient client, Duration silence) implements Sd
 
         private void watch() {
             try {
-                while (!straggled && (!writing || System.nanoTime() - writingSince < silence.toNanos())) {
-                    Thread.sleep(silence.dividedBy(LOOKS));
+                while (!straggled && (!writing || System.nanoTime() - writingSince < idleTimeout.toNanos())) {
+                    Thread.sleep(idleTimeout.dividedBy(POLLS_PER_TIMEOUT));
                     straggled = writing && slot.filter(Lane.Slot::repeatAsStraggler).isPresent();
                 }
                 stalled = true;

@@ -14,7 +14,7 @@ class S3LargePutsTest {
     private static List<Long> parts(long length) {
         List<Long> parts = new ArrayList<>();
         for (long left = length; left > 0; left -= parts.getLast()) {
-            parts.add(S3LargePuts.nextPart(left, PART));
+            parts.add(S3LargePuts.nextPartSize(left, PART));
         }
         return parts;
     }

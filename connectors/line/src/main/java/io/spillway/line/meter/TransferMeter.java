@@ -14,13 +14,13 @@ import java.util.function.LongSupplier;
 /** Measures one transfer on this node. While it runs, it samples what its threads wait for, as a profiler does. */
 public final class TransferMeter {
     /** A shorter gap between two works is local work, such as a scan. A longer one is a pause. */
-    private static final Duration GAP = Duration.ofSeconds(3);
+    private static final Duration MAX_WORK_GAP = Duration.ofSeconds(3);
     /** The time constant of the recent rate and waits. */
     private static final double RECENT_SECONDS = 8;
     /** After this long without progress, the rate is reported as 0 instead of decaying further. */
-    private static final Duration STALL = Duration.ofSeconds(20);
-    private static final List<Wait> IMPOSED = List.of(Wait.RATE_LIMIT, Wait.CLIENTS);
-    private static final List<Wait> RESOURCES = List.of(Wait.LINE, Wait.FOLDER, Wait.DISK);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(20);
+    private static final List<Wait> IMPOSED_WAITS = List.of(Wait.RATE_LIMIT, Wait.CLIENTS);
+    private static final List<Wait> RESOURCE_WAITS = List.of(Wait.LINE, Wait.FOLDER, Wait.DISK);
 
     private final TransferId id;
     private final LongSupplier nanos;
@@ -30,8 +30,8 @@ public final class TransferMeter {
     private final Map<Wait, Double> waits = new EnumMap<>(Wait.class);
     private final Map<Wait, Double> recentWaits = new EnumMap<>(Wait.class);
     private boolean running;
-    private long sampled;
-    private long advanced;
+    private long lastSampleAt;
+    private long lastProgressAt;
     private double seconds;
     private double recentSeconds;
     private double recentBytes;
@@ -45,7 +45,7 @@ public final class TransferMeter {
         this.id = id;
         this.nanos = nanos;
         this.sampler = sampler;
-        this.sampled = nanos.getAsLong();
+        this.lastSampleAt = nanos.getAsLong();
     }
 
     /** Begins a work of unknown size on this thread. */
@@ -61,18 +61,18 @@ public final class TransferMeter {
     public synchronized Work begin(Work.Point point, long bytes, int copies) {
         if (!running) {
             running = true;
-            sampled = nanos.getAsLong();
-            advanced = sampled;
+            lastSampleAt = nanos.getAsLong();
+            lastProgressAt = lastSampleAt;
             sampler.accept(this);
         } else if (works.isEmpty()) {
-            account(Map.of(Wait.DISK, 1.0));
+            recordSample(Map.of(Wait.DISK, 1.0));
         }
         Work work = new Work(this, point, bytes, copies);
         works.add(work);
         return work;
     }
 
-    synchronized void arrived(Work work, long moreObjects, long moreBytes) {
+    synchronized void recordCompleted(Work work, long moreObjects, long moreBytes) {
         // A pooled thread may have inherited a work that ended long ago.
         if (works.contains(work)) {
             objects += moreObjects;
@@ -82,43 +82,43 @@ public final class TransferMeter {
 
     synchronized void end(Work work) {
         if (works.remove(work) && works.isEmpty()) {
-            account(Map.of());
+            recordSample(Map.of());
         }
     }
 
     /** Sets how many bytes have still to move. */
-    public synchronized void expect(long bytesLeft) {
+    public synchronized void setRemainingBytes(long bytesLeft) {
         total = Optional.of(finished + underWay() + Math.max(0, bytesLeft));
     }
 
     /** Returns whether the transfer still runs. */
     synchronized boolean sample() {
         if (!works.isEmpty()) {
-            account(shares());
+            recordSample(waitShares());
         }
-        running = idle().compareTo(GAP) < 0;
+        running = idle().compareTo(MAX_WORK_GAP) < 0;
         return running;
     }
 
     synchronized Duration idle() {
-        return works.isEmpty() ? Duration.ofNanos(nanos.getAsLong() - sampled) : Duration.ZERO;
+        return works.isEmpty() ? Duration.ofNanos(nanos.getAsLong() - lastSampleAt) : Duration.ZERO;
     }
 
     /**
      * Attributes a sample to wait reasons. A limit that blocks any thread gets all of it; otherwise each unit of work
      * counts equally.
      */
-    private Map<Wait, Double> shares() {
-        for (Wait limit : IMPOSED) {
+    private Map<Wait, Double> waitShares() {
+        for (Wait limit : IMPOSED_WAITS) {
             if (works.stream().anyMatch(work -> work.threads(limit) > 0)) {
                 return Map.of(limit, 1.0);
             }
         }
         Map<Wait, Double> votes = new EnumMap<>(Wait.class);
         for (Work work : works) {
-            int all = RESOURCES.stream().mapToInt(work::threads).sum();
+            int all = RESOURCE_WAITS.stream().mapToInt(work::threads).sum();
             if (all > 0) {
-                RESOURCES.forEach(reason -> votes.merge(reason, (double) work.threads(reason) / all, Double::sum));
+                RESOURCE_WAITS.forEach(reason -> votes.merge(reason, (double) work.threads(reason) / all, Double::sum));
             } else if (work.threads(Wait.QUEUE) == 0) {
                 votes.merge(Wait.DISK, 1.0, Double::sum);
             }
@@ -132,10 +132,10 @@ public final class TransferMeter {
                 : votes;
     }
 
-    private void account(Map<Wait, Double> shares) {
+    private void recordSample(Map<Wait, Double> shares) {
         long now = nanos.getAsLong();
         long bytes = finished + underWay();
-        double passed = (now - sampled) / 1e9;
+        double passed = (now - lastSampleAt) / 1e9;
         // A young transfer forgets sooner, so that its slow start does not linger in the rate.
         double kept = Math.exp(-passed / Math.clamp(seconds / 2, 1, RECENT_SECONDS));
         seconds += passed;
@@ -146,9 +146,9 @@ public final class TransferMeter {
             waits.merge(reason, share * passed, Double::sum);
             recentWaits.merge(reason, share * passed, Double::sum);
         });
-        advanced = bytes > sampledBytes ? now : advanced;
+        lastProgressAt = bytes > sampledBytes ? now : lastProgressAt;
         sampledBytes = bytes;
-        sampled = now;
+        lastSampleAt = now;
     }
 
     private long underWay() {
@@ -160,7 +160,7 @@ public final class TransferMeter {
         long unsent = works.stream().mapToLong(Work::unsent).sum();
         Optional<Long> left = total.map(all -> Math.max(unsent, all - finished - underWay))
                 .or(() -> Optional.of(unsent).filter(bytes -> bytes > 0));
-        boolean moves = running && recentSeconds > 0 && sampled - advanced < STALL.toNanos();
+        boolean moves = running && recentSeconds > 0 && lastSampleAt - lastProgressAt < STALL_TIMEOUT.toNanos();
         return new Reading(id, running, begun, Instant.now().minus(idle()), seconds, objects, finished, underWay,
                 left, moves ? recentBytes / recentSeconds : 0, running ? Map.copyOf(recentWaits) : Map.of(),
                 Map.copyOf(waits));

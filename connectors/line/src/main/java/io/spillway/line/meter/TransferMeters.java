@@ -13,9 +13,9 @@ public final class TransferMeters {
     public static final TransferMeters NODE = new TransferMeters();
 
     /** The history is per kind, so that frequent backups do not displace last night's run. */
-    private static final int KEPT = 10;
+    private static final int HISTORY_PER_KIND = 10;
     /** Work without a job counts as a new transfer after such a pause. */
-    private static final Duration PAUSE = Duration.ofSeconds(30);
+    private static final Duration NEW_TRANSFER_GAP = Duration.ofSeconds(30);
     /** The sampling interval is not a round number, so that it does not align with the time slices of rate limits. */
     private static final Duration SAMPLE_EVERY = Duration.ofMillis(37);
 
@@ -24,10 +24,10 @@ public final class TransferMeters {
 
     public synchronized TransferMeter of(TransferId id) {
         TransferMeter meter = meters.remove(id);
-        if (meter == null || id.run().isEmpty() && meter.idle().compareTo(PAUSE) > 0) {
+        if (meter == null || id.run().isEmpty() && meter.idle().compareTo(NEW_TRANSFER_GAP) > 0) {
             meters.values().stream().map(TransferMeter::read)
                     .filter(old -> old.id().kind() == id.kind() && !old.running()).toList().reversed().stream()
-                    .skip(KEPT - 1).forEach(old -> meters.remove(old.id()));
+                    .skip(HISTORY_PER_KIND - 1).forEach(old -> meters.remove(old.id()));
             meter = new TransferMeter(id, System::nanoTime, TransferMeters::startSampling);
         }
         meters.put(id, meter);

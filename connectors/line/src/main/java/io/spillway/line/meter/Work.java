@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class Work implements AutoCloseable {
     /** A shorter upload is a marker or a key, or is over too soon for its progress to matter. */
     private static final long MIN_PAYLOAD = 1 << 20;
-    private static final Scope NOTHING = () -> {};
+    private static final Scope NO_OP_SCOPE = () -> {};
     /** A scoped value would not reach the threads of executors. */
     private static final ThreadLocal<@Nullable Context> CURRENT = new InheritableThreadLocal<@Nullable Context>() {
         @Override
@@ -63,17 +63,17 @@ public final class Work implements AutoCloseable {
     /** Attributes this thread's time until the scope is closed. */
     public static Scope waitFor(Wait reason) {
         Context now = CURRENT.get();
-        return now == null || now.ahead() && reason != Wait.RATE_LIMIT ? NOTHING : enter(now.waiting(reason));
+        return now == null || now.ahead() && reason != Wait.RATE_LIMIT ? NO_OP_SCOPE : enter(now.waiting(reason));
     }
 
     /** Marks this thread as one that fetches ahead. The line limits the transfer only while the consumer waits for it. */
-    public static Scope ahead() {
+    public static Scope enterPrefetch() {
         Context now = CURRENT.get();
-        return now == null ? NOTHING : enter(new Context(now.work(), null, true));
+        return now == null ? NO_OP_SCOPE : enter(new Context(now.work(), null, true));
     }
 
     /** Carries the current work to a thread of a shared pool. */
-    public static <T> Callable<T> carry(Callable<T> call) {
+    public static <T> Callable<T> propagate(Callable<T> call) {
         Context now = CURRENT.get();
         return () -> {
             try (Scope _ = enter(now == null ? null : now.waiting(null))) {
@@ -84,11 +84,11 @@ public final class Work implements AutoCloseable {
 
     private static Scope enter(@Nullable Context next) {
         Context before = CURRENT.get();
-        change(before, next);
-        return () -> change(next, before);
+        switchContext(before, next);
+        return () -> switchContext(next, before);
     }
 
-    private static void change(@Nullable Context from, @Nullable Context to) {
+    private static void switchContext(@Nullable Context from, @Nullable Context to) {
         count(to, 1);
         count(from, -1);
         CURRENT.set(to);
@@ -102,7 +102,7 @@ public final class Work implements AutoCloseable {
         }
     }
 
-    public static void moved(Point point, long bytes) {
+    public static void recordBytes(Point point, long bytes) {
         Context now = CURRENT.get();
         if (now != null && bytes > 0 && now.work().point == point) {
             now.work().moved.addAndGet(bytes);
@@ -110,7 +110,7 @@ public final class Work implements AutoCloseable {
     }
 
     /** Announces an upload. Its length differs from the work's size if the objects were compressed. */
-    public static void uploading(long length) {
+    public static void announceUpload(long length) {
         Context now = CURRENT.get();
         if (now != null && now.work().point == Point.UPLOAD) {
             now.work().announced.addAndGet(length);
@@ -120,11 +120,11 @@ public final class Work implements AutoCloseable {
         }
     }
 
-    /** Calls {@link TransferMeter#expect} on the current transfer. */
-    public static void expect(long bytesLeft) {
+    /** Calls {@link TransferMeter#setRemainingBytes} on the current transfer. */
+    public static void setRemainingBytes(long bytesLeft) {
         Context now = CURRENT.get();
         if (now != null) {
-            now.work().meter.expect(bytesLeft);
+            now.work().meter.setRemainingBytes(bytesLeft);
         }
     }
 
@@ -148,12 +148,12 @@ public final class Work implements AutoCloseable {
     }
 
     /** Counts what has reached its destination. Any other progress is taken back when the work is closed. */
-    public static void arrived(long objects, long bytes) {
+    public static void recordCompleted(long objects, long bytes) {
         Context now = CURRENT.get();
         if (now != null) {
             synchronized (now.work().meter) {
                 now.work().arrived.addAndGet(bytes);
-                now.work().meter.arrived(now.work(), objects, bytes);
+                now.work().meter.recordCompleted(now.work(), objects, bytes);
             }
         }
     }
@@ -167,7 +167,7 @@ public final class Work implements AutoCloseable {
         scope.close();
         var _ = acknowledged.thenAccept(isThere -> {
             synchronized (meter) {
-                meter.arrived(this, isThere ? 1 : 0, isThere ? size : 0);
+                meter.recordCompleted(this, isThere ? 1 : 0, isThere ? size : 0);
                 meter.end(this);
             }
         });

@@ -34,28 +34,28 @@ public final class RateLimiter {
      * Reserves an amount, and returns the queue position at which it starts. It ends at that position plus the amount.
      */
     public synchronized double reserve(double amount) {
-        double _ = serve();
-        double turn = reserved;
+        double _ = advance();
+        double position = reserved;
         reserved += amount;
-        return turn;
+        return position;
     }
 
-    public synchronized long nanosUntil(double turn) {
-        double rate = serve();
-        return (long) (Math.max(0, turn - served) * 1e9 / rate);
+    public synchronized long nanosUntil(double position) {
+        double rate = advance();
+        return (long) (Math.max(0, position - served) * 1e9 / rate);
     }
 
     /**
      * Waits for a queue position, unless the thread is interrupted or the caller cancels. Returns the nanoseconds
      * waited.
      */
-    public long await(double turn, BooleanSupplier givesUp) {
-        if (nanosUntil(turn) == 0) {
+    public long await(double position, BooleanSupplier cancelled) {
+        if (nanosUntil(position) == 0) {
             return 0;
         }
         long begun = ticker.nanos();
         try (var _ = Work.waitFor(Wait.RATE_LIMIT)) {
-            ticker.await(() -> givesUp.getAsBoolean() ? 0 : nanosUntil(turn));
+            ticker.await(() -> cancelled.getAsBoolean() ? 0 : nanosUntil(position));
         }
         return ticker.nanos() - begun;
     }
@@ -65,7 +65,7 @@ public final class RateLimiter {
         served = reserved;
     }
 
-    private double serve() {
+    private double advance() {
         double rate = perSecond.getAsDouble();
         long now = ticker.nanos();
         served = Double.isInfinite(rate)

@@ -24,17 +24,17 @@ public class CallTimeout {
     private static final int MAX_CALLS = 256;
     /** Limits concurrent calls across all instances. */
     private static final int MAX_THREADS = 2048;
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
     private static final AtomicInteger ALL_CALLS = new AtomicInteger();
     private static final Executor THREADS = Executors.newCachedThreadPool(CallThread::new);
 
     private final Duration limit;
     private final AtomicInteger calls = new AtomicInteger();
-    private final AtomicInteger leftBehind = new AtomicInteger();
+    private final AtomicInteger abandonedCalls = new AtomicInteger();
 
     @FunctionalInterface
     public interface Call<T, E extends Exception> {
-        T make() throws E;
+        T invoke() throws E;
     }
 
     private static final class CallThread extends Thread {
@@ -59,8 +59,8 @@ public class CallTimeout {
     }
 
     /** Whether a call that timed out is still running. */
-    public final boolean hasLeftBehind() {
-        return leftBehind.get() > 0;
+    public final boolean hasAbandonedCalls() {
+        return abandonedCalls.get() > 0;
     }
 
     /** @throws TimeoutException if the call is not even started */
@@ -71,7 +71,7 @@ public class CallTimeout {
         }
         Optional<Lane.Slot> slot = Lane.currentSlot();
         Callable<T> carried = Work
-                .carry(() -> slot.isPresent() ? slot.get().<T, Exception>call(call::make) : call.make());
+                .propagate(() -> slot.isPresent() ? slot.get().<T, Exception>call(call::invoke) : call.invoke());
         CompletableFuture<T> answer = new CompletableFuture<>();
         count(1);
         THREADS.execute(() -> {
@@ -103,9 +103,9 @@ public class CallTimeout {
         try {
             while (true) {
                 try {
-                    return answer.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                    return answer.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (TimeoutException _) {
-                    keepWaiting(Duration.ofNanos(System.nanoTime() - begun));
+                    checkDeadline(Duration.ofNanos(System.nanoTime() - begun));
                 }
             }
         } catch (ExecutionException e) {
@@ -115,8 +115,8 @@ public class CallTimeout {
                 case null, default -> throw failure.cast(e.getCause());
             }
         } catch (TimeoutException e) {
-            leftBehind.incrementAndGet();
-            var _ = answer.whenComplete((_, _) -> leftBehind.decrementAndGet());
+            abandonedCalls.incrementAndGet();
+            var _ = answer.whenComplete((_, _) -> abandonedCalls.decrementAndGet());
             throw e;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -132,7 +132,7 @@ public class CallTimeout {
     protected void admit() throws TimeoutException {}
 
     /** Throws if a call is to be given up after this time. */
-    protected void keepWaiting(Duration waited) throws TimeoutException {
+    protected void checkDeadline(Duration waited) throws TimeoutException {
         if (waited.compareTo(limit) >= 0) {
             throw new TimeoutException("no answer came within " + limit.toSeconds() + " seconds");
         }

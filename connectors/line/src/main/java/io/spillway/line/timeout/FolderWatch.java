@@ -18,30 +18,30 @@ import java.util.function.LongSupplier;
  */
 public final class FolderWatch {
     /** A call this slow starts a probe, and a probe this slow means that the folder hangs. */
-    private static final Duration SLOW = Duration.ofSeconds(4);
+    private static final Duration SLOW_THRESHOLD = Duration.ofSeconds(4);
     /** Half of the time for which S3 clients wait by default. */
-    private static final Duration BRIEF = Duration.ofSeconds(30);
+    private static final Duration SHORT_CALL_TIMEOUT = Duration.ofSeconds(30);
     /** Above this many watches, those of responsive folders are evicted. */
-    private static final int REMEMBERED = 256;
+    private static final int MAX_WATCHES = 256;
     /** Each probe of a hung folder keeps a thread. The growing pauses between them reach this number only after years. */
     private static final int MAX_PROBES = 128;
     private static final Map<Path, FolderWatch> WATCHES = new ConcurrentHashMap<>();
 
     private final Path folder;
-    private final Path witness;
+    private final Path probeFile;
     private final LongSupplier nanos;
-    private final CallTimeout brief = new Timeout(BRIEF);
-    private final CallTimeout lengthy = new Timeout(ChronoUnit.FOREVER.getDuration());
+    private final CallTimeout shortTimeout = new Timeout(SHORT_CALL_TIMEOUT);
+    private final CallTimeout longTimeout = new Timeout(ChronoUnit.FOREVER.getDuration());
     private volatile boolean unanswered;
     private long unansweredSince;
     private long probed;
     private int probes;
 
-    FolderWatch(Path folder, Path witness, LongSupplier nanos) {
+    FolderWatch(Path folder, Path probeFile, LongSupplier nanos) {
         this.folder = folder;
-        this.witness = witness;
+        this.probeFile = probeFile;
         this.nanos = nanos;
-        this.probed = nanos.getAsLong() - SLOW.toNanos();
+        this.probed = nanos.getAsLong() - SLOW_THRESHOLD.toNanos();
     }
 
     /** The watch whose probes open the folder itself. */
@@ -49,56 +49,56 @@ public final class FolderWatch {
         return of(folder, ".");
     }
 
-    /** @param witness the file that probes open, relative to the folder */
-    public static FolderWatch of(Path folder, String witness) {
-        if (WATCHES.size() > REMEMBERED) {
+    /** @param probeFile the file that probes open, relative to the folder */
+    public static FolderWatch of(Path folder, String probeFile) {
+        if (WATCHES.size() > MAX_WATCHES) {
             WATCHES.values().removeIf(watch -> !watch.unanswered);
         }
-        return WATCHES.computeIfAbsent(folder.resolve(witness),
+        return WATCHES.computeIfAbsent(folder.resolve(probeFile),
                 file -> new FolderWatch(folder, file, System::nanoTime));
     }
 
     /** Returns the timeout for small calls, which expires after 30 seconds even if probes succeed. */
-    public CallTimeout brief() {
-        return brief;
+    public CallTimeout shortTimeout() {
+        return shortTimeout;
     }
 
     /** Returns the timeout for long calls, which expires only when the folder hangs. */
-    public CallTimeout lengthy() {
-        return lengthy;
+    public CallTimeout longTimeout() {
+        return longTimeout;
     }
 
     /** Starts a probe if one is due, and returns the problem if the folder hangs. Never blocks. */
-    public synchronized Optional<String> look() {
+    public synchronized Optional<String> checkForHang() {
         long now = nanos.getAsLong();
         long silent = unanswered ? now - unansweredSince : 0;
         // Calls into a share that was unmounted lazily never return, so only a new probe finds the new mount.
-        if (now - probed >= Math.max(SLOW.toNanos(), silent / 6) && probes < MAX_PROBES) {
+        if (now - probed >= Math.max(SLOW_THRESHOLD.toNanos(), silent / 6) && probes < MAX_PROBES) {
             unansweredSince = now - silent;
             unanswered = true;
             probed = now;
             probes++;
             CallTimeout.detach(this::probe);
         }
-        return silent < SLOW.toNanos()
+        return silent < SLOW_THRESHOLD.toNanos()
                 ? Optional.empty()
                 : Optional.of("the folder " + folder + " does not answer; check its mount and its server");
     }
 
     private void probe() {
         try {
-            FileChannel.open(witness).close();
+            FileChannel.open(probeFile).close();
         } catch (IOException _) {
             // The next call reports it.
         }
         synchronized (this) {
             probes--;
-            answered();
+            markResponsive();
         }
     }
 
     /** Ends a hang, because the folder has answered. */
-    public synchronized void answered() {
+    public synchronized void markResponsive() {
         unanswered = false;
     }
 
@@ -109,19 +109,19 @@ public final class FolderWatch {
 
         @Override
         protected void admit() throws TimeoutException {
-            Optional<String> problem = unanswered ? look() : Optional.empty();
+            Optional<String> problem = unanswered ? checkForHang() : Optional.empty();
             if (problem.isPresent()) {
                 throw new TimeoutException(problem.get());
             }
         }
 
         @Override
-        protected void keepWaiting(Duration waited) throws TimeoutException {
-            if (waited.compareTo(SLOW) >= 0) {
-                Optional<String> _ = look();
+        protected void checkDeadline(Duration waited) throws TimeoutException {
+            if (waited.compareTo(SLOW_THRESHOLD) >= 0) {
+                Optional<String> _ = checkForHang();
             }
             admit();
-            super.keepWaiting(waited);
+            super.checkDeadline(waited);
         }
     }
 }

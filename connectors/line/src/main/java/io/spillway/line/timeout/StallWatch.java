@@ -15,7 +15,7 @@ import io.spillway.line.Lane;
  */
 public final class StallWatch implements AutoCloseable {
     private static final long NOT_WRITING = -1;
-    private static final int LOOKS = 60;
+    private static final int POLLS_PER_TIMEOUT = 60;
 
     private final Runnable abort;
     private final Duration limit;
@@ -33,14 +33,14 @@ public final class StallWatch implements AutoCloseable {
     }
 
     /** The body, watched while it is written. */
-    public OutputStream over(OutputStream body) {
+    public OutputStream wrap(OutputStream body) {
         return new Watched(body);
     }
 
     private void watch() {
         try {
-            while (!stalls() && slot.filter(Lane.Slot::repeatAsStraggler).isEmpty()) {
-                Thread.sleep(limit.dividedBy(LOOKS));
+            while (!isStalled() && slot.filter(Lane.Slot::repeatAsStraggler).isEmpty()) {
+                Thread.sleep(limit.dividedBy(POLLS_PER_TIMEOUT));
             }
             abort.run();
         } catch (InterruptedException _) {
@@ -48,7 +48,7 @@ public final class StallWatch implements AutoCloseable {
         }
     }
 
-    private boolean stalls() {
+    private boolean isStalled() {
         long since = writingSince.get();
         return since != NOT_WRITING && elapsed() - since >= limit.toNanos();
     }

@@ -27,22 +27,22 @@ class TransferMeterTest {
     @Test
     void aCompressedObjectOnItsWayToAPairProgressesByItsOwnSize() {
         try (Work _ = meter.begin(Work.Point.UPLOAD, 100 * MIB, 2)) {
-            meter.expect(300 * MIB);
-            Work.uploading(10 * MIB);
-            Work.moved(Work.Point.UPLOAD, 5 * MIB);
-            Work.moved(Work.Point.DOWNLOAD, 5 * MIB);
+            meter.setRemainingBytes(300 * MIB);
+            Work.announceUpload(10 * MIB);
+            Work.recordBytes(Work.Point.UPLOAD, 5 * MIB);
+            Work.recordBytes(Work.Point.DOWNLOAD, 5 * MIB);
 
             assertThat(after(5)).returns(25 * MIB, Reading::bytes).returns(5.0 * MIB, Reading::rate)
                     .returns(Optional.of(275 * MIB), Reading::left);
             assertThat(after(20).rate()).as("stalled").isZero();
-            Work.moved(Work.Point.UPLOAD, 50 * MIB);
+            Work.recordBytes(Work.Point.UPLOAD, 50 * MIB);
             assertThat(meter.read().bytes()).as("with repeated parts").isEqualTo(100 * MIB);
-            Work.arrived(1, 100 * MIB);
+            Work.recordCompleted(1, 100 * MIB);
         }
         assertThat(after(60)).returns(false, Reading::running).returns(25.0, Reading::seconds);
 
         try (Work _ = meter.begin(Work.Point.UPLOAD, MIB, 1)) {
-            Work.moved(Work.Point.UPLOAD, MIB);
+            Work.recordBytes(Work.Point.UPLOAD, MIB);
         }
         assertThat(meter.read()).as("neither a failure nor a pause counts").returns(100 * MIB, Reading::bytes)
                 .returns(1L, Reading::objects).returns(25.0, Reading::seconds);
@@ -57,7 +57,7 @@ class TransferMeterTest {
                 }
                 after(2);
             }
-            try (var _ = Work.ahead(); var _ = Work.waitFor(Wait.LINE)) {
+            try (var _ = Work.enterPrefetch(); var _ = Work.waitFor(Wait.LINE)) {
                 after(4);
             }
         }
@@ -81,7 +81,7 @@ class TransferMeterTest {
     void theRateFollowsAChange() {
         try (Work _ = meter.begin(Work.Point.UPLOAD)) {
             for (int second = 0; second < 660; second++) {
-                Work.moved(Work.Point.UPLOAD, second < 600 ? 1000 : 100);
+                Work.recordBytes(Work.Point.UPLOAD, second < 600 ? 1000 : 100);
                 after(1);
             }
             assertThat(meter.read().rate()).isCloseTo(100, within(2.0));

@@ -45,19 +45,19 @@ class PacingTest implements Ticker {
     @Test
     void aNewRateAppliesToACallerThatWaits() {
         var throttle = new Throttle(this);
-        throttle.limit(1);
-        whileWaiting = () -> throttle.limit(1000);
-        throttle.pass(5000);
+        throttle.setRate(1);
+        whileWaiting = () -> throttle.setRate(1000);
+        throttle.throttleAndCount(5000);
         assertThat(since(begun).toMillis()).isBetween(4999L, 5100L);
     }
 
     @Test
     void aStopEndsTheWaitAndTheBytesDoNotPass() {
         var throttle = new Throttle(this);
-        throttle.limit(1);
+        throttle.setRate(1);
         whileWaiting = throttle::stop;
-        assertThatThrownBy(() -> throttle.pass(5000)).isInstanceOf(CancellationException.class);
+        assertThatThrownBy(() -> throttle.throttleAndCount(5000)).isInstanceOf(CancellationException.class);
         assertThat(since(begun)).isLessThan(Duration.ofSeconds(1));
-        assertThat(throttle.passed()).isZero();
+        assertThat(throttle.bytesTransferred()).isZero();
     }
 }

@@ -29,50 +29,50 @@ class FolderWatchTest {
         witness = folder.resolve("identity");
         assertThat(new ProcessBuilder("mkfifo", witness.toString()).start().waitFor()).isZero();
         watch = new FolderWatch(folder, witness, now::get);
-        assertThat(watch.look()).as("the first probe has only begun").isEmpty();
+        assertThat(watch.checkForHang()).as("the first probe has only begun").isEmpty();
     }
 
     @Test
     void callsFailWithoutStartingUntilTheFolderAnswers() throws Exception {
-        CompletableFuture<FileChannel> waiting = watch.lengthy().begin(() -> FileChannel.open(witness));
+        CompletableFuture<FileChannel> waiting = watch.longTimeout().begin(() -> FileChannel.open(witness));
         now.addAndGet(Duration.ofSeconds(4).toNanos());
 
-        assertThatThrownBy(() -> watch.lengthy().await(waiting, IOException.class))
+        assertThatThrownBy(() -> watch.longTimeout().await(waiting, IOException.class))
                 .hasMessageContaining("does not answer");
-        assertThatThrownBy(() -> watch.brief().begin(() -> 1)).isInstanceOf(TimeoutException.class);
+        assertThatThrownBy(() -> watch.shortTimeout().begin(() -> 1)).isInstanceOf(TimeoutException.class);
 
         try (var _ = FileChannel.open(witness, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             waiting.get().close();
-            while (watch.look().isPresent()) {
+            while (watch.checkForHang().isPresent()) {
                 Thread.sleep(1);
             }
         }
-        assertThat(watch.brief().call(() -> 1, RuntimeException.class)).isOne();
+        assertThat(watch.shortTimeout().call(() -> 1, RuntimeException.class)).isOne();
     }
 
     @Test
     void aLaterProbeFindsANewMount() throws Exception {
         now.addAndGet(Duration.ofHours(1).toNanos());
-        assertThatThrownBy(() -> watch.brief().begin(() -> 1))
+        assertThatThrownBy(() -> watch.shortTimeout().begin(() -> 1))
                 .isInstanceOf(TimeoutException.class);
 
         Files.delete(witness);
         now.addAndGet(Duration.ofMinutes(15).toNanos());
-        while (watch.look().isPresent()) {
+        while (watch.checkForHang().isPresent()) {
             Thread.sleep(1);
         }
 
-        assertThat(watch.brief().call(() -> 1, RuntimeException.class)).isOne();
+        assertThat(watch.shortTimeout().call(() -> 1, RuntimeException.class)).isOne();
     }
 
     @Test
     void hangingCallsTakeABoundedNumberOfThreads() throws Exception {
         CompletableFuture<Integer> answer = new CompletableFuture<>();
         for (int i = 0; i < 256; i++) {
-            var _ = watch.brief().begin(answer::get);
+            var _ = watch.shortTimeout().begin(answer::get);
         }
 
-        assertThatThrownBy(() -> watch.brief().begin(() -> 1)).hasMessageContaining("too many");
+        assertThatThrownBy(() -> watch.shortTimeout().begin(() -> 1)).hasMessageContaining("too many");
         answer.complete(1);
     }
 }

@@ -212,7 +212,7 @@ public final class OpenFile {
             publisher.publish(inode);
         } finally {
             conflicted = !contents.base().key().equals(key);
-            tree.forget(key);
+            tree.invalidate(key);
         }
         inode = inode.withEtag(contents.base().etag());
         synced = inode;

@@ -144,7 +144,7 @@ final class Publisher {
 
     private Receipt store(Inode inode) throws IOException {
         RangeReader.Source base = contents.base();
-        return confirmed(() -> parts == null && (inode.size() <= PartUploads.MIN_PART || !startMultipart(inode))
+        return sendAndConfirm(() -> parts == null && (inode.size() <= PartUploads.MIN_PART || !startMultipart(inode))
                 ? put(base, inode)
                 : new Receipt(parts(inode).complete(parts(inode).sendRest(inode.size()), base.etag()), ""));
     }
@@ -161,7 +161,7 @@ final class Publisher {
     }
 
     /** A retry fails its condition if the first attempt took effect. The write id tells that from a conflict. */
-    private Receipt confirmed(Write write) throws IOException {
+    private Receipt sendAndConfirm(Write write) throws IOException {
         try {
             Receipt receipt;
             try {
@@ -223,7 +223,7 @@ final class Publisher {
             var _ = bucket.rename(base.key(), aside.get(), Bucket.ABSENT);
         }
         try {
-            String completed = confirmed(() -> new Receipt(upload.complete(etags, Bucket.ABSENT), "")).etag();
+            String completed = sendAndConfirm(() -> new Receipt(upload.complete(etags, Bucket.ABSENT), "")).etag();
             String etag = bucket.rename(base.key(), copy, Bucket.ABSENT).apply(completed);
             contents.rebase(copy, etag, inode.size());
             return new Receipt(etag, "");

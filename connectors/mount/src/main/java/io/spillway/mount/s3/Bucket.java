@@ -16,13 +16,13 @@ public final class Bucket {
     public static final String ABSENT = "";
     /** Passed as the expected ETag, this makes the request unconditional. */
     public static final String ANY = "any";
-    public static final int PAGE = 1000;
+    public static final int PAGE_SIZE = 1000;
     /** The limit of PutObject and CopyObject. */
     public static final long MAX_PUT_BYTES = 5L << 30;
     private static final long COPY_PART_BYTES = 1L << 30;
 
     /** Reported when the access key is confined to a prefix. Programs refuse to write if no space is free. */
-    private static final Capacity UNKNOWN = new Capacity(0, 1L << 50);
+    private static final Capacity UNKNOWN_CAPACITY = new Capacity(0, 1L << 50);
 
     final Endpoints endpoints;
     private final String name;
@@ -115,7 +115,7 @@ public final class Bucket {
             if (e.errno() != Errno.EACCES) {
                 throw e;
             }
-            return UNKNOWN;
+            return UNKNOWN_CAPACITY;
         }
     }
 
@@ -218,7 +218,7 @@ public final class Bucket {
                 if (!e.requiresCopy()) {
                     throw e;
                 }
-                Page<String> page = keys(listing(from, "", PAGE));
+                Page<String> page = keys(listing(from, "", PAGE_SIZE));
                 for (String key : page.items().reversed()) {
                     var _ = rename(key, to + key.substring(from.length()), key.endsWith("/") ? ANY : ABSENT);
                 }

@@ -34,7 +34,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 final class Connection {
     private static final int CONNECT_MILLIS = 5_000;
     /** A node that is silent for this long counts as failed. */
-    private static final int SILENCE_SECONDS = 60;
+    private static final int READ_TIMEOUT_SECONDS = 60;
     /** A body of this size fits the socket's buffer, so sending it cannot block. */
     private static final int BUFFER_BYTES = 16 << 10;
     /** An upload slower than this counts as stalled. */
@@ -57,7 +57,7 @@ final class Connection {
         try {
             socket.connect(new InetSocketAddress(endpoint.getHost(), port), CONNECT_MILLIS);
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout(SILENCE_SECONDS * 1000);
+            socket.setSoTimeout(READ_TIMEOUT_SECONDS * 1000);
             http.bind(secure ? handshake(tls.isPresent() ? tls.get() : SSLContext.getDefault()) : socket);
         } catch (IOException | GeneralSecurityException e) {
             close();
@@ -112,7 +112,7 @@ final class Connection {
         // Sockets have no write timeout.
         Future<?> watchdog = length <= BUFFER_BYTES
                 ? null
-                : ForkJoinPool.commonPool().schedule(this::close, SILENCE_SECONDS + length / MIN_BYTES_PER_SECOND,
+                : ForkJoinPool.commonPool().schedule(this::close, READ_TIMEOUT_SECONDS + length / MIN_BYTES_PER_SECOND,
                         TimeUnit.SECONDS);
         try {
             http.sendRequestHeader(request);

@@ -23,7 +23,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public record StoredObject(String key, long size, String etag, Instant modified, Map<String, String> metadata,
         Map<String, String> headers, String place) {
     static final String META = "x-amz-meta-";
-    private static final Set<String> KEPT = Set.of("content-type", "content-encoding", "content-language",
+    private static final Set<String> PRESERVED_HEADERS = Set.of("content-type", "content-encoding", "content-language",
             "content-disposition", "cache-control", "expires", "x-amz-website-redirect-location",
             "x-amz-server-side-encryption",
             "x-amz-server-side-encryption-aws-kms-key-id");
@@ -34,7 +34,7 @@ public record StoredObject(String key, long size, String etag, Instant modified,
         head.headers.forEach((name, value) -> {
             if (name.startsWith(META)) {
                 metadata.put(name.substring(META.length()), value);
-            } else if (KEPT.contains(name)) {
+            } else if (PRESERVED_HEADERS.contains(name)) {
                 headers.put(name, value);
             }
         });

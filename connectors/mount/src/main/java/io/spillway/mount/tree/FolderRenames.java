@@ -46,7 +46,7 @@ final class FolderRenames {
     }
 
     void resume() throws IOException {
-        for (String journal : bucket.keys(journals, "", Bucket.PAGE).items()) {
+        for (String journal : bucket.keys(journals, "", Bucket.PAGE_SIZE).items()) {
             try {
                 String[] fields = new String(bucket.get(journal, MAX_JOURNAL_BYTES), UTF_8).split("\0", -1);
                 if (fields.length == 3 && fields[0].startsWith(root) && fields[1].startsWith(root)) {

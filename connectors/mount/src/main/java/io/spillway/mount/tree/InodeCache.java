@@ -16,14 +16,14 @@ final class InodeCache {
     private static final int MAX_ENTRIES = 8_000;
 
     /** Oldest first. A frequency-based cache would refuse the entries of a listing just before their use. */
-    private final SequencedMap<String, Seen> inodes = new LinkedHashMap<>();
+    private final SequencedMap<String, CachedInode> inodes = new LinkedHashMap<>();
     private long used;
     /** Storing the times below would double the requests of a create or rename, so only this mount shows them. */
     private final Map<String, Instant> folderWrites = leastRecentlyUsed(MAX_ENTRIES);
     private final Map<String, Instant> renames = leastRecentlyUsed(MAX_ENTRIES);
     private long cleared = System.nanoTime();
 
-    private record Seen(Optional<Inode> inode, long time, long expires) {}
+    private record CachedInode(Optional<Inode> inode, long time, long expires) {}
 
     static <V> Map<String, V> leastRecentlyUsed(int limit) {
         return new LinkedHashMap<>(16, 0.75f, true) {
@@ -37,7 +37,7 @@ final class InodeCache {
     }
 
     /** An estimate of an entry's memory. */
-    private static int bytes(String key, Seen seen) {
+    private static int bytes(String key, CachedInode seen) {
         int bytes = 500 + key.length();
         for (Map.Entry<String, String> entry : seen.inode.map(Inode::extra).orElse(Map.of()).entrySet()) {
             bytes += 100 + entry.getKey().length() + entry.getValue().length();
@@ -46,21 +46,21 @@ final class InodeCache {
     }
 
     synchronized Optional<Inode> get(String key) {
-        Seen seen = inodes.get(key);
+        CachedInode seen = inodes.get(key);
         return seen == null || System.nanoTime() - seen.expires > 0 ? Optional.empty() : seen.inode;
     }
 
     /** @param time {@link System#nanoTime} before a read, or after a write */
     synchronized void put(String key, Optional<Inode> inode, long time, Duration lifetime) {
-        Seen old = inodes.get(key);
+        CachedInode old = inodes.get(key);
         if (time - (old == null ? cleared : old.time) < 0) {
             return;
         }
-        Seen seen = new Seen(inode, time, System.nanoTime() + lifetime.toNanos());
+        CachedInode seen = new CachedInode(inode, time, System.nanoTime() + lifetime.toNanos());
         inodes.putLast(key, seen);
         used += bytes(key, seen) - (old == null ? 0 : bytes(key, old));
         while (used > MAX_BYTES) {
-            Map.Entry<String, Seen> oldest = inodes.pollFirstEntry();
+            Map.Entry<String, CachedInode> oldest = inodes.pollFirstEntry();
             used -= bytes(oldest.getKey(), oldest.getValue());
         }
     }

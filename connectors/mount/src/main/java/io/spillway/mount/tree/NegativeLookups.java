@@ -91,7 +91,7 @@ final class NegativeLookups {
             String token = "";
             int listed = 0;
             do {
-                Bucket.Page<String> page = bucket.keys(prefix, token, Bucket.PAGE);
+                Bucket.Page<String> page = bucket.keys(prefix, token, Bucket.PAGE_SIZE);
                 page.items().forEach(key -> add(Tree.withoutSlash(key)));
                 page.items().forEach(key -> add(ForeignEntry.plainName(key)));
                 listed += page.items().size();

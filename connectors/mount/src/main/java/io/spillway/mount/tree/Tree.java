@@ -42,7 +42,7 @@ public final class Tree {
     private final Inode.Owner owner;
     private final Inode implicitFolder;
     private final InodeCache cache = new InodeCache();
-    private final LookupsInOrder lookups = new LookupsInOrder();
+    private final SequentialLookupDetector lookups = new SequentialLookupDetector();
     private final NegativeLookups negatives;
     private final FolderRenames renames;
     private final Lookup lookup;
@@ -101,9 +101,9 @@ public final class Tree {
         Optional<Inode> found = key.equals(root)
                 ? Optional.of(lookup.folder(marker(root)).map(this::inode).orElse(implicitFolder))
                 : lookup.find(key).map(this::inode);
-        seen(key, found, start);
+        cacheLookup(key, found, start);
         if (found.isPresent() && !found.get().isFolder()) {
-            lookAhead(key, lookups.found(key, start));
+            lookAhead(key, lookups.recordLookup(key, start));
         }
         return found.map(inode -> cache.withLocalTimes(key, inode));
     }
@@ -117,7 +117,7 @@ public final class Tree {
         try {
             for (StoredObject next : bucket.listAfter(prefix(parent(key)), key, entries)) {
                 if (next.size() > 0 && !next.key().endsWith("/") && !next.key().equals(reserved)) {
-                    seen(next.key(), Optional.of(inode(next)), start);
+                    cacheLookup(next.key(), Optional.of(inode(next)), start);
                 }
             }
         } catch (ErrnoException _) {
@@ -149,7 +149,7 @@ public final class Tree {
         long start = System.nanoTime();
         Optional<Head> head = bucket.head(key)
                 .map(object -> new Head(cache.withLocalTimes(key, inode(object)), object.headers()));
-        seen(key, head.map(Head::inode), start);
+        cacheLookup(key, head.map(Head::inode), start);
         return head.filter(found -> found.inode.status().type() == FileStatus.FILE)
                 .orElseThrow(() -> new ErrnoException(Errno.ESTALE));
     }
@@ -163,7 +163,7 @@ public final class Tree {
     /** Lists a page of a folder into the cache, and returns the keys that are valid paths. */
     public Bucket.Page<String> list(String folder, String token) throws IOException {
         long start = System.nanoTime();
-        Bucket.Page<StoredObject> page = bucket.list(prefix(folder), token, Bucket.PAGE);
+        Bucket.Page<StoredObject> page = bucket.list(prefix(folder), token, Bucket.PAGE_SIZE);
         Duration lifetime = page.items().size() < InodeCache.LARGE_FOLDER
                 ? InodeCache.LIFETIME
                 : InodeCache.LARGE_FOLDER_LIFETIME;
@@ -202,7 +202,7 @@ public final class Tree {
                 && (name.length() <= MAX_NAME_BYTES / 3 || FileNames.unescape(name).length <= MAX_NAME_BYTES);
     }
 
-    private void seen(String key, Optional<Inode> inode, long time) {
+    private void cacheLookup(String key, Optional<Inode> inode, long time) {
         cache.put(key, inode, time, InodeCache.LIFETIME);
         if (inode.isPresent()) {
             negatives.exists(key);
@@ -211,12 +211,12 @@ public final class Tree {
 
     /** Records what this mount has just stored. */
     public void remember(String key, Inode inode) {
-        seen(key, Optional.of(inode), System.nanoTime());
+        cacheLookup(key, Optional.of(inode), System.nanoTime());
     }
 
     /** Makes the next lookup ask the store. */
-    public void forget(String key) {
-        seen(key, Optional.empty(), System.nanoTime());
+    public void invalidate(String key) {
+        cacheLookup(key, Optional.empty(), System.nanoTime());
         negatives.exists(key);
     }
 
@@ -246,7 +246,7 @@ public final class Tree {
         metadata.put(Inode.WRITE_ID, writeId);
         Map<String, String> headers = Map.of("content-type", FileMetadata.contentType(key, inode.status()));
         String etag;
-        forget(key);
+        invalidate(key);
         try {
             etag = bucket.put(object, Bucket.ABSENT, StoredObject.requestHeaders(headers, metadata), Body.of(contents));
         } catch (ErrnoException e) {
@@ -291,7 +291,7 @@ public final class Tree {
                 && !(old.isFolder() && name.endsWith("mtime")));
         Set<String> removed = new HashSet<>(change.entries());
         removed.removeAll(set.keySet());
-        forget(key);
+        invalidate(key);
         Inode stored = inode
                 .withEtag(bucket.updateMetadata(old.isFolder() ? marker(key) : objectKey(key, Optional.of(old)),
                         old.etag(), set, removed));
@@ -301,17 +301,17 @@ public final class Tree {
 
     public void unlink(String key) throws IOException {
         String object = objectKey(key, find(key));
-        keepParent(key);
+        ensureParentMarker(key);
         bucket.delete(object);
-        removed(key);
+        recordRemoval(key);
     }
 
     public void removeFolder(String key) throws IOException {
         requireEmpty(key);
-        keepParent(key);
+        ensureParentMarker(key);
         bucket.delete(marker(key));
         removeForeignMarkers(key);
-        removed(key);
+        recordRemoval(key);
     }
 
     private void removeForeignMarkers(String key) throws IOException {
@@ -323,7 +323,7 @@ public final class Tree {
     /** @see Bucket#rename */
     public UnaryOperator<String> renameFile(String from, String to, String expected) throws IOException {
         claim(to);
-        keepParent(from);
+        ensureParentMarker(from);
         Optional<Inode> inode = find(from);
         String source = objectKey(from, inode);
         String destination = to + source.substring(from.length());
@@ -334,21 +334,21 @@ public final class Tree {
             if (!replaced.equals(destination) && expected.equals(Bucket.ANY)) {
                 bucket.delete(replaced);
             }
-            seen(to, inode.map(old -> old.withEtag(etags.apply(old.etag()))), System.nanoTime());
+            cacheLookup(to, inode.map(old -> old.withEtag(etags.apply(old.etag()))), System.nanoTime());
             cache.renamed(to);
             return etags;
         } catch (ErrnoException e) {
-            forget(to);
+            invalidate(to);
             throw e.errno() == Errno.ESTALE && expected.equals(Bucket.ABSENT) ? new ErrnoException(Errno.EEXIST) : e;
         } finally {
-            removed(from);
+            recordRemoval(from);
         }
     }
 
     public void renameFolder(String from, String to) throws IOException {
         requireEmpty(to);
         claim(to);
-        keepParent(from);
+        ensureParentMarker(from);
         if (!get(from).isStored() && !lookup.foreignMarkers(from).isEmpty()) {
             create(from, get(from), new byte[0]);
         }
@@ -356,15 +356,15 @@ public final class Tree {
             renames.rename(prefix(from), prefix(to));
             removeForeignMarkers(from);
             cache.renamed(to);
-            removed(from);
+            recordRemoval(from);
         } finally {
             cache.clear();
             negatives.clear();
         }
     }
 
-    private void removed(String key) {
-        forget(key);
+    private void recordRemoval(String key) {
+        invalidate(key);
         cache.folderWritten(parent(key));
     }
 
@@ -375,7 +375,7 @@ public final class Tree {
     }
 
     /** A folder without a marker would vanish with its last entry. */
-    private void keepParent(String key) throws IOException {
+    private void ensureParentMarker(String key) throws IOException {
         String parent = parent(key);
         if (parent.equals(root) || get(parent).isStored()) {
             return;

@@ -16,7 +16,7 @@ import io.spillway.gateway.s3.draft.BucketDraft;
 import io.spillway.gateway.s3.http.Frontend;
 import io.spillway.gateway.s3.http.GatewayServer;
 import io.spillway.gateway.s3.http.RequestObserver;
-import io.spillway.gateway.s3.http.SiteDoor;
+import io.spillway.gateway.s3.http.PeerSiteHandler;
 import io.spillway.gateway.s3.request.Endpoints;
 import io.spillway.gateway.s3.storageclass.StorageClasses;
 import io.spillway.gateway.s3.tls.CertificateFiles;
@@ -53,7 +53,7 @@ public final class S3Gateway implements AutoCloseable {
      * @throws CertificateException if the certificate files are unusable; the message names the file
      */
     public static S3Gateway start(S3GatewayConfiguration configuration, ObjectStore store, AccessKeys keys,
-            StorageClasses classes, SiteDoor site, IamApi iam, RequestObserver observer,
+            StorageClasses classes, PeerSiteHandler site, IamApi iam, RequestObserver observer,
             Clock clock)
             throws IOException, CertificateException {
         RequestVerifier verifier = new RequestVerifier(keys, clock,

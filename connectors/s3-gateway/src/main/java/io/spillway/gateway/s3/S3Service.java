@@ -34,7 +34,7 @@ import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.error.StoreErrors;
 import io.spillway.gateway.s3.form.PostForm;
 import io.spillway.gateway.s3.http.GatewayServer;
-import io.spillway.gateway.s3.http.SiteDoor;
+import io.spillway.gateway.s3.http.PeerSiteHandler;
 import io.spillway.gateway.s3.iam.IamEndpoint;
 import io.spillway.gateway.s3.lifecycle.BucketLifecycle;
 import io.spillway.gateway.s3.listing.ListObjects;
@@ -70,13 +70,13 @@ import io.spillway.gateway.s3.website.WebsiteEndpoint;
 /** Verifies, routes and executes S3 requests. */
 final class S3Service implements GatewayServer.Operations {
     /** By default, clients time out after 30 to 60 seconds. */
-    private static final Duration ANSWER = Duration.ofSeconds(60);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
     /** Allows for copying 5 GiB, or for assembling ten thousand parts. */
-    private static final Duration ASSEMBLY = Duration.ofMinutes(10);
+    private static final Duration LONG_OPERATION_TIMEOUT = Duration.ofMinutes(10);
 
     private final RequestVerifier verifier;
     private final S3GatewayConfiguration configuration;
-    private final SiteDoor site;
+    private final PeerSiteHandler site;
     private final IamEndpoint iam;
     private final Clock clock;
     private final ObjectStore store;
@@ -110,7 +110,7 @@ final class S3Service implements GatewayServer.Operations {
     private final UploadListings uploadListings;
 
     S3Service(ObjectStore store, StorageClasses classes, RequestVerifier verifier,
-            S3GatewayConfiguration configuration, SiteDoor site, IamApi iam, Clock clock) {
+            S3GatewayConfiguration configuration, PeerSiteHandler site, IamApi iam, Clock clock) {
         this.site = site;
         this.iam = new IamEndpoint(iam, verifier, configuration.tls().isPresent());
         this.verifier = verifier;
@@ -149,7 +149,7 @@ final class S3Service implements GatewayServer.Operations {
     }
 
     @Override
-    public SiteDoor site() {
+    public PeerSiteHandler site() {
         return site;
     }
 
@@ -181,7 +181,7 @@ final class S3Service implements GatewayServer.Operations {
             return Map.of();
         }
         try {
-            Optional<ContainerName> bucket = path(head).in(verifier.claimedNamespace(head)).inBucket();
+            Optional<ContainerName> bucket = path(head).in(verifier.claimedNamespace(head)).bucketName();
             return bucket.isPresent() ? cors.responseHeaders(bucket.get(), head) : Map.of();
         } catch (S3Exception | ObjectStoreException _) {
             // The request itself meets the same error, after its signature is checked.
@@ -216,7 +216,7 @@ final class S3Service implements GatewayServer.Operations {
         InetAddress source = relayed.map(RelayedClient::address).orElse(client);
         RequestContext context = new RequestContext(request.principal(), requestId,
                 Optional.of(source.getHostAddress()),
-                clock.instant().plus(patience(operation.actsAs())),
+                clock.instant().plus(timeoutFor(operation.actsAs())),
                 S3Access.of(operation.actsAs(), effective, new S3Access.Arrival(source,
                         relayed.map(RelayedClient::secure).orElse(configuration.tls().isPresent()),
                         verifier.endpoints().regionOf(namespace), clock.instant())));
@@ -224,7 +224,7 @@ final class S3Service implements GatewayServer.Operations {
     }
 
     @Override
-    public S3Response answer(S3Call call) throws S3Exception, ObjectStoreException, IOException {
+    public S3Response execute(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         if (call.operation() != S3Operation.PREFLIGHT && call.operation() != S3Operation.WEBSITE) {
             check(call);
         }
@@ -249,7 +249,7 @@ final class S3Service implements GatewayServer.Operations {
     }
 
     private void check(S3Call call) throws S3Exception, ObjectStoreException {
-        call.operation().actsAs().requireUnderstood(call.request().head(), call.request().principal().isAnonymous());
+        call.operation().actsAs().requireSupportedParameters(call.request().head(), call.request().principal().isAnonymous());
         EarlyChecks.require(call, store);
 
         if (!call.operation().readsBody()) {
@@ -270,10 +270,10 @@ final class S3Service implements GatewayServer.Operations {
             case PUT_BUCKET_OWNERSHIP_CONTROLS -> access.putOwnership(call);
             case DELETE_BUCKET_OWNERSHIP_CONTROLS -> access.deleteOwnership(call);
             case GET_BUCKET_POLICY_STATUS -> access.policyStatus(call);
-            case GET_BUCKET_ACL -> acls.getOfBucket(call);
-            case PUT_BUCKET_ACL -> acls.putOfBucket(call);
-            case GET_OBJECT_ACL -> acls.getOfObject(call);
-            case PUT_OBJECT_ACL -> acls.putOfObject(call);
+            case GET_BUCKET_ACL -> acls.getBucketAcl(call);
+            case PUT_BUCKET_ACL -> acls.putBucketAcl(call);
+            case GET_OBJECT_ACL -> acls.getObjectAcl(call);
+            case PUT_OBJECT_ACL -> acls.putObjectAcl(call);
             case GET_BUCKET_LOCATION -> buckets.location(call);
             case GET_BUCKET_VERSIONING -> buckets.versioning(call);
             case PUT_BUCKET_VERSIONING -> buckets.setVersioning(call);
@@ -284,9 +284,9 @@ final class S3Service implements GatewayServer.Operations {
             case HEAD_BUCKET -> buckets.head(call);
             case CREATE_BUCKET -> buckets.create(call);
             case DELETE_BUCKET -> buckets.delete(call);
-            case LIST_OBJECT_VERSIONS -> lists.versions(call);
-            case LIST_OBJECTS -> lists.first(call);
-            case LIST_OBJECTS_V2 -> lists.second(call);
+            case LIST_OBJECT_VERSIONS -> lists.listVersions(call);
+            case LIST_OBJECTS -> lists.listV1(call);
+            case LIST_OBJECTS_V2 -> lists.listV2(call);
             case DELETE_OBJECTS -> deletes.handle(call);
             case GET_BUCKET_NOTIFICATION_CONFIGURATION -> notifications.get(call);
             case PUT_BUCKET_NOTIFICATION_CONFIGURATION -> notifications.put(call);
@@ -319,24 +319,24 @@ final class S3Service implements GatewayServer.Operations {
             case GET_BUCKET_ENCRYPTION -> encryption.get(call);
             case PUT_BUCKET_ENCRYPTION -> encryption.put(call);
             case DELETE_BUCKET_ENCRYPTION -> encryption.delete(call);
-            case GET_BUCKET_TAGGING -> tagging.ofBucket(call);
-            case PUT_BUCKET_TAGGING -> tagging.putOfBucket(call);
-            case DELETE_BUCKET_TAGGING -> tagging.deleteOfBucket(call);
-            case GET_OBJECT_LOCK_CONFIGURATION -> locks.ofBucket(call);
-            case PUT_OBJECT_LOCK_CONFIGURATION -> locks.putOfBucket(call);
+            case GET_BUCKET_TAGGING -> tagging.getBucketTags(call);
+            case PUT_BUCKET_TAGGING -> tagging.putBucketTags(call);
+            case DELETE_BUCKET_TAGGING -> tagging.deleteBucketTags(call);
+            case GET_OBJECT_LOCK_CONFIGURATION -> locks.getConfiguration(call);
+            case PUT_OBJECT_LOCK_CONFIGURATION -> locks.putConfiguration(call);
             case GET_OBJECT_RETENTION -> locks.retention(call);
             case PUT_OBJECT_RETENTION -> locks.putRetention(call);
             case GET_OBJECT_LEGAL_HOLD -> locks.legalHold(call);
             case PUT_OBJECT_LEGAL_HOLD -> locks.putLegalHold(call);
-            case GET_OBJECT_TAGGING -> tagging.ofObject(call);
-            case PUT_OBJECT_TAGGING -> tagging.putOfObject(call);
-            case DELETE_OBJECT_TAGGING -> tagging.deleteOfObject(call);
+            case GET_OBJECT_TAGGING -> tagging.getObjectTags(call);
+            case PUT_OBJECT_TAGGING -> tagging.putObjectTags(call);
+            case DELETE_OBJECT_TAGGING -> tagging.deleteObjectTags(call);
             case GET_OBJECT_ATTRIBUTES -> descriptions.handle(call);
             case GET_OBJECT, HEAD_OBJECT -> read(call);
             case PUT_OBJECT -> writes.put(call);
             case COPY_OBJECT -> copies.handle(call);
-            case RENAME_OBJECT -> renames.object(call);
-            case RENAME_PREFIX -> renames.prefix(call);
+            case RENAME_OBJECT -> renames.renameObject(call);
+            case RENAME_PREFIX -> renames.renamePrefix(call);
             case UPDATE_METADATA -> metadata.handle(call);
             case RESTORE_OBJECT -> restores.handle(call);
             case DELETE_OBJECT -> writes.delete(call);
@@ -345,16 +345,16 @@ final class S3Service implements GatewayServer.Operations {
             case UPLOAD_PART -> uploads.putPart(call);
             case COMPLETE_MULTIPART_UPLOAD -> completions.handle(call);
             case ABORT_MULTIPART_UPLOAD -> uploads.abort(call);
-            case LIST_PARTS -> uploadListings.parts(call);
-            case LIST_MULTIPART_UPLOADS -> uploadListings.uploads(call);
+            case LIST_PARTS -> uploadListings.listParts(call);
+            case LIST_MULTIPART_UPLOADS -> uploadListings.listUploads(call);
         };
     }
 
-    private Duration patience(S3Operation operation) {
+    private Duration timeoutFor(S3Operation operation) {
         return switch (operation) {
-            case PUT_OBJECT, UPLOAD_PART, GET_OBJECT -> configuration.limits().patience().transfer();
-            case COPY_OBJECT, UPLOAD_PART_COPY, COMPLETE_MULTIPART_UPLOAD, DELETE_OBJECTS -> ASSEMBLY;
-            default -> ANSWER;
+            case PUT_OBJECT, UPLOAD_PART, GET_OBJECT -> configuration.limits().timeouts().transfer();
+            case COPY_OBJECT, UPLOAD_PART_COPY, COMPLETE_MULTIPART_UPLOAD, DELETE_OBJECTS -> LONG_OPERATION_TIMEOUT;
+            default -> DEFAULT_TIMEOUT;
         };
     }
 }

@@ -17,7 +17,7 @@ import java.util.zip.GZIPInputStream;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.gateway.s3.report.AccessLogs;
 import io.spillway.gateway.s3.report.BucketCatalog;
 import io.spillway.gateway.s3.report.DeliveryAlarms;
@@ -41,7 +41,7 @@ class BucketReportsTest {
     private static final Instant MONDAY = Instant.parse("2030-01-07T10:00:00Z");
 
     private final AtomicInteger failures = new AtomicInteger();
-    private final KeptTexts checkpoints = new KeptTexts.InMemoryTexts();
+    private final StateStore checkpoints = new StateStore.InMemoryStateStore();
     private final Semaphore loggedReads = new Semaphore(0);
     private TieredNode node;
     private GatewayFixture gateway;
@@ -75,7 +75,7 @@ class BucketReportsTest {
         logs = new AccessLogs(new ReportDelivery(node.store(), clock), catalog, "us-east-1", clock,
                 failures::incrementAndGet, alarms);
         gateway = GatewayFixture.start(node.store(), UnaryOperator.identity(), request -> {
-            logs.ended(request);
+            logs.onRequestFinished(request);
             if (request.status() == 404) {
                 loggedReads.release();
             }
@@ -163,7 +163,7 @@ class BucketReportsTest {
         s3.deleteBucketInventoryConfiguration(b -> b.bucket("source").id("All"));
         runInventory(13);
         assertThat(keys("manifest.checksum")).hasSize(2);
-        assertThat(checkpoints.all("")).isEmpty();
+        assertThat(checkpoints.list("")).isEmpty();
     }
 
     private void runInventory(int day) throws ObjectStoreException {

@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.gateway.s3.http.GatewayLimits;
-import io.spillway.gateway.s3.http.GatewayLimits.Patience;
+import io.spillway.gateway.s3.http.GatewayLimits.Timeouts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +28,7 @@ class ConnectionsTest {
     /** Never reached. Each test shortens only the timeout that it is about. */
     private static final Duration LONG = Duration.ofMinutes(5);
     private static final GatewayLimits LIMITS = new GatewayLimits(20, 4, 1 << 10,
-            new Patience(LONG, LONG, LONG, LONG, Duration.ofSeconds(30)));
+            new Timeouts(LONG, LONG, LONG, LONG, Duration.ofSeconds(30)));
 
     private final ObjectStore store = GatewayFixture.store();
     private GatewayFixture gateway;
@@ -46,7 +46,7 @@ class ConnectionsTest {
 
     private void restart(Duration headAndIdle, Duration stall) throws IOException {
         gateway.close();
-        var limits = new GatewayLimits(20, 4, 1 << 10, new Patience(headAndIdle, headAndIdle, stall, LONG, SHORT));
+        var limits = new GatewayLimits(20, 4, 1 << 10, new Timeouts(headAndIdle, headAndIdle, stall, LONG, SHORT));
         gateway = GatewayFixture.start(store, c -> Configurations.withLimits(c, limits), Clock.systemUTC());
     }
 
@@ -193,7 +193,7 @@ class ConnectionsTest {
 
     @Test
     void aTransferThatOutlastsItsTimeEnds() throws IOException {
-        Patience hasty = new Patience(LONG, LONG, Duration.ofSeconds(30), SHORT, SHORT);
+        Timeouts hasty = new Timeouts(LONG, LONG, Duration.ofSeconds(30), SHORT, SHORT);
         try (GatewayFixture strict = GatewayFixture.start(store,
                 c -> Configurations.withLimits(c, new GatewayLimits(20, 4, 1, hasty)),
                 Clock.systemUTC());
@@ -208,7 +208,7 @@ class ConnectionsTest {
     @Test
     void aClientThatTakesItsAnswerTooSlowlyIsCutOff() throws IOException {
         long size = 192L << 20;
-        Patience patience = new Patience(LONG, LONG, Duration.ofSeconds(3), Duration.ofMinutes(1), SHORT);
+        Timeouts patience = new Timeouts(LONG, LONG, Duration.ofSeconds(3), Duration.ofMinutes(1), SHORT);
         try (GatewayFixture endless = GatewayFixture.start(new EndlessObjectStore(size).asObjectStore(),
                 c -> Configurations.withLimits(c, new GatewayLimits(20, 1, 1L << 30, patience)), Clock.systemUTC());
                 Socket slow = new Socket()) {

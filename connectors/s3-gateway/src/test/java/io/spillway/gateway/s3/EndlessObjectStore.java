@@ -59,7 +59,7 @@ final class EndlessObjectStore {
 
     private ObjectStat stat() {
         ObjectRef ref = ObjectRef.current(new ContainerName("bucket"), new ObjectKey("k"))
-                .at(new VersionId("0".repeat(32)));
+                .atVersion(new VersionId("0".repeat(32)));
         return new ObjectStat(ref, Optional.empty(), size, "0".repeat(32), Instant.EPOCH, ObjectAttributes.NONE,
                 Tags.NONE, List.of(),
                 new StoragePolicyName("single"), ObjectStat.STANDARD, List.of(), ObjectLock.NONE);

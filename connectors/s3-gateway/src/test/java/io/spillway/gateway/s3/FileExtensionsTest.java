@@ -195,7 +195,7 @@ class FileExtensionsTest extends OnTieredNode {
     @Test
     void noChangeInPlaceTakesAnObjectPastAFunction() throws IOException {
         Stream.of("redacted", "d/plain").forEach(this::put);
-        ((ClusterObjectStore) node.store()).filterBy(new ObjectFilters() {
+        ((ClusterObjectStore) node.store()).setFilters(new ObjectFilters() {
             @Override
             public Optional<ReadFilter> onRead(RequestContext context, AccountName owner, ObjectStat object) {
                 return object.ref().key().value().equals("redacted") ? Optional.of(stored -> stored) : Optional.empty();

@@ -30,7 +30,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.gateway.s3.http.RequestObserver;
-import io.spillway.gateway.s3.http.SiteDoor;
+import io.spillway.gateway.s3.http.PeerSiteHandler;
 import io.spillway.gateway.s3.storageclass.StorageClasses;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -38,14 +38,14 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /** A gateway over a store in memory, with a key of each of two accounts. */
 public final class GatewayFixture implements AutoCloseable {
-    static final SiteDoor CLOSED = new SiteDoor() {
+    static final PeerSiteHandler CLOSED = new PeerSiteHandler() {
         @Override
-        public Optional<Visit> admit(String path, String authorization) {
+        public Optional<PeerRequest> admit(String path, String authorization) {
             return Optional.empty();
         }
 
         @Override
-        public Optional<Instant> asOf(NamespaceName namespace) {
+        public Optional<Instant> replicatedUpTo(NamespaceName namespace) {
             return Optional.empty();
         }
     };
@@ -94,7 +94,7 @@ public final class GatewayFixture implements AutoCloseable {
         return start(store, change, CLOSED, observer, clock);
     }
 
-    static GatewayFixture start(ObjectStore store, UnaryOperator<S3GatewayConfiguration> change, SiteDoor site,
+    static GatewayFixture start(ObjectStore store, UnaryOperator<S3GatewayConfiguration> change, PeerSiteHandler site,
             RequestObserver observer, Clock clock) {
         InMemoryAccessKeys keys = new InMemoryAccessKeys();
         keys.add(KEY);
@@ -114,7 +114,7 @@ public final class GatewayFixture implements AutoCloseable {
         private final List<String> moves = new CopyOnWriteArrayList<>();
 
         @Override
-        public boolean takesObjects(NamespaceName namespace, String storageClass) {
+        public boolean acceptsObjects(NamespaceName namespace, String storageClass) {
             return true;
         }
 

@@ -102,7 +102,7 @@ class RequestObserverTest {
             connection.send(new RawRequest("PUT", "/bucket/k").body("0123456789").head()).send("01234");
         }
         assertThat(next()).satisfies(put -> {
-            assertThat(put.status()).isEqualTo(RequestObserver.Request.NO_ANSWER);
+            assertThat(put.status()).isEqualTo(RequestObserver.Request.NO_RESPONSE);
             assertThat(put.failure().orElseThrow().code()).isEqualTo(RequestObserver.Failure.CLIENT_GONE);
         });
     }

@@ -18,7 +18,7 @@ class S3GatewayConfigurationTest {
     void defaults() {
         assertThat(Configurations.DEFAULT).isEqualTo(new S3GatewayConfiguration("127.0.0.1", 9320,
                 Optional.empty(), "us-east-1", Optional.empty(), true, new GatewayLimits(1024, 64, 16_384,
-                        new GatewayLimits.Patience(Duration.ofSeconds(10), Duration.ofSeconds(75),
+                        new GatewayLimits.Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(75),
                                 Duration.ofSeconds(30), Duration.ofHours(12), Duration.ofSeconds(10))),
                 BucketAccess.Ownership.BucketOwnerEnforced, false));
     }
@@ -30,12 +30,12 @@ class S3GatewayConfigurationTest {
         assertThatThrownBy(() -> with("h", 1, Optional.of("-x"), "r")).hasMessageContaining("s3.domain");
         assertThatThrownBy(() -> with("h", 1, Optional.empty(), "R 1")).hasMessageContaining("s3.region");
         assertThatThrownBy(() -> GatewayLimits.DEFAULT.withConcurrency(0, 1)).hasMessageContaining("connections");
-        assertThatThrownBy(() -> new GatewayLimits(1, 1, 0, GatewayLimits.Patience.DEFAULT))
+        assertThatThrownBy(() -> new GatewayLimits(1, 1, 0, GatewayLimits.Timeouts.DEFAULT))
                 .hasMessageContaining("least-rate");
         Duration second = Duration.ofSeconds(1);
-        assertThatThrownBy(() -> new GatewayLimits.Patience(Duration.ZERO, second, second, second, second))
+        assertThatThrownBy(() -> new GatewayLimits.Timeouts(Duration.ZERO, second, second, second, second))
                 .hasMessageContaining("head-timeout");
-        assertThatThrownBy(() -> new GatewayLimits.Patience(second, second, second, Duration.ZERO, second))
+        assertThatThrownBy(() -> new GatewayLimits.Timeouts(second, second, second, Duration.ZERO, second))
                 .hasMessageContaining("transfer-timeout");
     }
 

@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.gateway.s3.http.RequestObserver;
-import io.spillway.gateway.s3.http.SiteDoor;
+import io.spillway.gateway.s3.http.PeerSiteHandler;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,25 +33,25 @@ class SiteDoorTest {
 
     @BeforeEach
     void start() {
-        gateway = GatewayFixture.start(GatewayFixture.store(), UnaryOperator.identity(), new SiteDoor() {
+        gateway = GatewayFixture.start(GatewayFixture.store(), UnaryOperator.identity(), new PeerSiteHandler() {
             @Override
-            public Optional<Visit> admit(String path, String authorization) {
+            public Optional<PeerRequest> admit(String path, String authorization) {
                 admitted.incrementAndGet();
-                return authorization.endsWith("stranger") ? Optional.empty() : Optional.of(new Visit() {
+                return authorization.endsWith("stranger") ? Optional.empty() : Optional.of(new PeerRequest() {
                     @Override
                     public boolean isNew() {
                         return authorization.endsWith("new");
                     }
 
                     @Override
-                    public byte[] answer(byte[] call) {
+                    public byte[] respond(byte[] call) {
                         return Integer.toString(Arrays.hashCode(call)).getBytes(StandardCharsets.UTF_8);
                     }
                 });
             }
 
             @Override
-            public Optional<Instant> asOf(NamespaceName namespace) {
+            public Optional<Instant> replicatedUpTo(NamespaceName namespace) {
                 return Optional.empty();
             }
         }, observed::add, Clock.systemUTC());

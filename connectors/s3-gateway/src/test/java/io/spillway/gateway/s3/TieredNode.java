@@ -36,7 +36,7 @@ import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Cause;
@@ -93,7 +93,7 @@ final class TieredNode implements AutoCloseable {
         DirectoryChunkVolume.initialise(volume,
                 new VolumeIdentity(owner.cluster(), NODE, new VolumeId(new UUID(0x564f, 1))));
         Path bucket = folder.resolve("target");
-        target = new DirectoryCloudStore(new DirectoryTarget(bucket, DirectoryCloudStore.mark(bucket), PREFIX));
+        target = new DirectoryCloudStore(new DirectoryTarget(bucket, DirectoryCloudStore.initializeTarget(bucket), PREFIX));
         reads = target;
         ClusterConfiguration.Storage storage = new ClusterConfiguration.Storage(StoragePolicies.single(), METACHUNK,
                 8 << 10, Duration.ofDays(7), Duration.ofDays(7), Duration.ofDays(2), 1 << 20, 1000,
@@ -101,12 +101,12 @@ final class TieredNode implements AutoCloseable {
         restores = new ArchiveRestores(_ -> Optional.of(new Target("cold", CLASS, reads, () -> {},
                 EncryptionKeys.NONE, Compression.off())), new AlarmBook(Clock.systemUTC()),
                 () -> Instant.now().plus(ahead),
-                new KeptTexts.InMemoryTexts());
+                new StateStore.InMemoryStateStore());
         node = ClusterNode.open(
                 new ClusterConfiguration(folder.resolve("directory"), List.of(volume), owner, storage,
                         ClusterConfiguration.Services.DEFAULT, ClusterConfiguration.Profile.SMALL, Map.of(),
                         Optional.empty()),
-                new ClusterNode.Surroundings(new AccountAuthoriser(),
+                new ClusterNode.Dependencies(new AccountAuthoriser(),
                         new CloudRemoteChunks(
                                 _ -> Optional.of(new ReadableTarget(target.identity(), reads, EncryptionKeys.NONE,
                                         Optional.of(restores)))),
@@ -136,7 +136,7 @@ final class TieredNode implements AutoCloseable {
     /** Asks the target whether restores are done, without waiting until it is time to. */
     void look() {
         ahead = ahead.plusMinutes(1);
-        restores.look();
+        restores.pollRestores();
     }
 
     /** Moves the object's bytes to the target and removes them here. */
@@ -159,11 +159,11 @@ final class TieredNode implements AutoCloseable {
                 new Movement.Tier("cold", remote.fingerprint(), storageClass, Duration.ZERO),
                 Map.of(new IntentId(generation.version().value()), generation)).stream().findFirst().orElseThrow();
         intent = advance(intent, ((Planned) intent.state()).upload(new TransitionState.Attempt(1,
-                new Epoch(directory.drawTerm(), NODE), remote.bucket(), remote.key())));
+                new Epoch(directory.allocateTerm(), NODE), remote.bucket(), remote.key())));
         intent = advance(intent, ((Uploading) intent.state()).uploaded(remote, entries(intent)));
         intent = advance(intent, ((Uploaded) intent.state()).verified(evidence));
         intent = advance(intent, ((Verified) intent.state()).commit(Instant.now()));
-        directory.backups().record(container, remote, Long.MAX_VALUE, Optional.empty());
+        directory.backups().recordBackup(container, remote, Long.MAX_VALUE, Optional.empty());
         advance(intent, ((Committed) intent.state()).release(evidence));
         node.collector().run();
     }

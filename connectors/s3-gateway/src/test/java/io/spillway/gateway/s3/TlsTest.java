@@ -47,7 +47,7 @@ class TlsTest {
     }
 
     private void serve(Duration forHeaders) throws Exception {
-        var timeouts = new GatewayLimits.Patience(forHeaders, Duration.ofSeconds(20), Duration.ofSeconds(20),
+        var timeouts = new GatewayLimits.Timeouts(forHeaders, Duration.ofSeconds(20), Duration.ofSeconds(20),
                 Duration.ofMinutes(1), Duration.ofSeconds(2));
         gateway = GatewayFixture.start(node.store(),
                 c -> Configurations.withLimits(

@@ -21,7 +21,7 @@ import io.spillway.gateway.swift.request.SwiftException;
 import io.spillway.gateway.swift.request.SwiftPath;
 /** What {@code /info} advertises, and the features that are refused because ignoring them would mislead. */
 final class Capabilities {
-    private static final List<String> MISSING_HEADERS = List.of("x-symlink-target", "x-container-sync-to",
+    private static final List<String> UNSUPPORTED_HEADERS = List.of("x-symlink-target", "x-container-sync-to",
             "x-account-access-control",
             "x-account-meta-quota-bytes", "x-container-meta-quota-bytes", "x-container-meta-quota-count");
 
@@ -33,7 +33,7 @@ final class Capabilities {
                 .put("max_meta_name_length", Metadata.MAX_NAME)
                 .put("max_meta_value_length", Metadata.MAX_VALUE).put("max_meta_count", Metadata.MAX_COUNT)
                 .put("max_meta_overall_size", Metadata.MAX_TOTAL)
-                .put("max_header_size", GatewayLimits.MAX_HEADERS / 2)
+                .put("max_header_size", GatewayLimits.MAX_HEADER_BYTES / 2)
                 .put("max_object_name_length", ObjectKey.MAX_BYTES)
                 .put("max_container_name_length", SwiftPath.MAX_CONTAINER_BYTES)
                 .put("max_account_name_length", SwiftPath.MAX_CONTAINER_BYTES)
@@ -57,18 +57,18 @@ final class Capabilities {
     }
 
     static void requireSupported(SwiftCall call) throws SwiftException {
-        for (String header : MISSING_HEADERS) {
+        for (String header : UNSUPPORTED_HEADERS) {
             if (call.header(header).filter(value -> !value.equals("{}")).isPresent()) {
-                throw missing(header);
+                throw unsupported(header);
             }
         }
         if (call.head().query().has("extract-archive")) {
-            throw missing("extract-archive");
+            throw unsupported("extract-archive");
         }
     }
 
     /** Uses status 400, because Swift clients retry a 501. */
-    private static SwiftException missing(String feature) {
+    private static SwiftException unsupported(String feature) {
         return new SwiftException(400, feature + " is not supported; /info lists the features that are");
     }
 }

@@ -121,14 +121,14 @@ public final class SwiftService implements Frontend {
                 case "/info", "/info/" -> Routed.answered(AccountPrincipal.ANONYMOUS, Capabilities.info());
                 case "/healthcheck" ->
                     Routed.answered(AccountPrincipal.ANONYMOUS, Format.TEXT.response(200, Map.of(), "OK"));
-                default -> storage(head, SwiftPath.parse(path), requestId, client);
+                default -> routeStorageRequest(head, SwiftPath.parse(path), requestId, client);
             };
         } catch (SwiftException e) {
             return Routed.answered(AccountPrincipal.ANONYMOUS, refusal(head, e, !head.headers().has("x-auth-token")));
         }
     }
 
-    private Routed storage(RequestHead head, SwiftPath path, String requestId, InetAddress client)
+    private Routed routeStorageRequest(RequestHead head, SwiftPath path, String requestId, InetAddress client)
             throws SwiftException, ObjectStoreException, S3Exception {
         boolean temporary = TemporaryUrls.isTemporary(head);
         AccountPrincipal caller = temporary
@@ -204,7 +204,7 @@ public final class SwiftService implements Frontend {
             return new Route(S3Operation.PREFLIGHT, cors::options);
         }
         if (head.query().has("bulk-delete") && (head.method().equals("POST") || head.method().equals("DELETE"))) {
-            return new Route(S3Operation.DELETE_OBJECTS, deletes::bulk);
+            return new Route(S3Operation.DELETE_OBJECTS, deletes::bulkDelete);
         }
         String request = head.method()
                 + (path.container().isEmpty() ? " account" : path.object().isEmpty() ? " container" : " object");
@@ -224,7 +224,7 @@ public final class SwiftService implements Frontend {
             case "POST object" -> new Route(S3Operation.UPDATE_METADATA, writes::post);
             case "DELETE object" -> new Route(S3Operation.DELETE_OBJECT,
                     call -> call.parameter("multipart-manifest").equals("delete")
-                            ? deletes.withSegments(call)
+                            ? deletes.deleteWithSegments(call)
                             : writes.delete(call, path));
             default -> throw new SwiftException(405, request + " is not allowed");
         };

@@ -36,7 +36,7 @@ import io.spillway.transfer.TransferRequest;
 /** Reads the bucket of a transfer. These reads are the appliance's own, so they do not reset {@code object.idle}. */
 public final class Bucket {
     /** Most keys have few versions, and the rest of a page is wasted. */
-    private static final int FIRST_VERSIONS = 4;
+    private static final int FIRST_VERSION_PAGE_SIZE = 4;
     private static final RequestContext CONTEXT = new RequestContext(new SystemPrincipal("transfer"), "transfer",
             Instant.MAX);
 
@@ -67,7 +67,7 @@ public final class Bucket {
         return store.versioning(CONTEXT, name);
     }
 
-    public boolean locks() throws ObjectStoreException {
+    public boolean hasObjectLock() throws ObjectStoreException {
         return store.objectLock(CONTEXT, name).isPresent();
     }
 
@@ -110,7 +110,7 @@ public final class Bucket {
     }
 
     public Set<VersionId> findLost(List<ObjectStat> objects) throws ObjectStoreException {
-        return objects.isEmpty() ? Set.of() : losses.among(name, objects);
+        return objects.isEmpty() ? Set.of() : losses.findLost(name, objects);
     }
 
     /** Calls {@link BatchReads#find}. A bucket that is still to be created has no objects. */
@@ -137,7 +137,7 @@ public final class Bucket {
     /** The newest versions and delete markers of one key, about {@code limit} at most, oldest first. */
     public List<VersionListing.Entry> versions(ObjectKey key, int limit) throws ObjectStoreException {
         List<VersionListing.Entry> versions = new ArrayList<>();
-        VersionListRequest page = new VersionListRequest(key.value(), "", "", Optional.empty(), FIRST_VERSIONS);
+        VersionListRequest page = new VersionListRequest(key.value(), "", "", Optional.empty(), FIRST_VERSION_PAGE_SIZE);
         try {
             while (true) {
                 VersionListing listing = store.listVersions(CONTEXT, name, page);
@@ -180,7 +180,7 @@ public final class Bucket {
     }
 
     /** The facts of a current version once an imported one has replaced it; empty if the bucket keeps no versions. */
-    public Optional<Facts> displaced(ObjectStat current, Instant imported, Instant now) throws ObjectStoreException {
+    public Optional<Facts> factsWhenNoncurrent(ObjectStat current, Instant imported, Instant now) throws ObjectStoreException {
         if (versioning() == Versioning.OFF) {
             return Optional.empty();
         }

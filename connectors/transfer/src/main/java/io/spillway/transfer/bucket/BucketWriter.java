@@ -37,10 +37,10 @@ import io.spillway.transfer.TransferRequest;
 /** Writes an import's objects on behalf of the bucket's account, so that its quotas, events and site replication apply. */
 public final class BucketWriter {
     /** Bytes that pass the throttle before a write begins, so that small objects never sleep while they hold a buffer. */
-    private static final long PREPAID = 1 << 20;
-    private static final long LARGE = 8 << 20;
+    private static final long PREPAID_BYTES = 1 << 20;
+    private static final long LARGE_OBJECT_BYTES = 8 << 20;
     /** Each stream can keep a core busy with MD5. More streams make a disk seek, and lose more work in a crash. */
-    private static final int LARGE_AT_ONCE = Hardware.here().scale(4, 32, 128);
+    private static final int MAX_CONCURRENT_LARGE_WRITES = Hardware.detect().poolSize(4, 32, 128);
 
     private final ObjectStore store;
     private final ObjectImports imports;
@@ -49,8 +49,8 @@ public final class BucketWriter {
     private final FreeSpace space;
     private final Throttle throttle;
     private final Instant created;
-    private final Wait outside;
-    private final Semaphore large = new Semaphore(LARGE_AT_ONCE, true);
+    private final Wait externalWait;
+    private final Semaphore large = new Semaphore(MAX_CONCURRENT_LARGE_WRITES, true);
     /** Limits concurrent medium-sized objects, so that a source is not opened long before it is read. */
     private final Semaphore streams;
     /** The job's share of the store's write buffers. */
@@ -74,7 +74,7 @@ public final class BucketWriter {
         this.space = space;
         this.throttle = throttle;
         this.created = created;
-        this.outside = request.outside();
+        this.externalWait = request.externalWait();
     }
 
     public ContainerName name() {
@@ -100,23 +100,23 @@ public final class BucketWriter {
     }
 
     public void enableLocks() throws ObjectStoreException {
-        store.setObjectLock(context, name, ObjectLock.Settings.PLAIN);
+        store.setObjectLock(context, name, ObjectLock.Settings.NO_DEFAULT_RETENTION);
     }
 
     /** Why an object of this size can never be stored; empty if it can. */
-    public Optional<String> tooLarge(long size) {
-        if (size <= LARGE) {
+    public Optional<String> tooLargeReason(long size) {
+        if (size <= LARGE_OBJECT_BYTES) {
             return Optional.empty();
         }
         if (size > SourceHistory.MAX_BYTES) {
             return Optional.of("an object has at most 5 TiB");
         }
-        return size > space.largest() ? Optional.of("it is larger than the local disks") : Optional.empty();
+        return size > space.maxObjectBytes() ? Optional.of("it is larger than the local disks") : Optional.empty();
     }
 
     /** Whether this job wrote a version, before a crash took it back to its last checkpoint. */
-    public boolean wrote(ObjectStat stat) {
-        return stat.version().written().isAfter(created);
+    public boolean isWrittenByThisJob(ObjectStat stat) {
+        return stat.version().writtenAt().isAfter(created);
     }
 
     /** Waits until an object of this size may be written. The source is to be opened only afterwards. */
@@ -128,9 +128,9 @@ public final class BucketWriter {
     public Write begin(long size, long localBytes) throws TransferException.NoSpace {
         Write write = new Write(size, localBytes);
         try {
-            space.begin(localBytes);
+            space.reserve(localBytes);
             write.admitted = true;
-            throttle.pass(Math.min(size, PREPAID));
+            throttle.throttleAndCount(Math.min(size, PREPAID_BYTES));
             return write;
         } catch (TransferException.NoSpace | RuntimeException e) {
             write.close();
@@ -155,17 +155,17 @@ public final class BucketWriter {
     }
 
     public void tag(ObjectRef ref, Tags tags) throws ObjectStoreException {
-        store.tag(context, ref, tags);
+        store.setTags(context, ref, tags);
     }
 
     /** Changes an object's lock, without ever bypassing an active retention. */
     public void lock(ObjectRef ref, ObjectLock.Change change) throws ObjectStoreException {
-        store.lock(context, ref, change, ObjectLock.Bypass.NONE);
+        store.changeLock(context, ref, change, ObjectLock.Bypass.NONE);
     }
 
-    private static void queueFor(Semaphore places) {
+    private static void acquirePermit(Semaphore permits) {
         try (var _ = Work.waitFor(Wait.QUEUE)) {
-            places.acquireUninterruptibly();
+            permits.acquireUninterruptibly();
         }
     }
 
@@ -178,16 +178,16 @@ public final class BucketWriter {
         private Write(long size, long localBytes) {
             this.localBytes = localBytes;
             this.size = size;
-            if (size > LARGE) {
-                queueFor(large);
-            } else if (size > PREPAID) {
-                queueFor(streams);
+            if (size > LARGE_OBJECT_BYTES) {
+                acquirePermit(large);
+            } else if (size > PREPAID_BYTES) {
+                acquirePermit(streams);
             }
         }
 
         public ObjectStat put(PutRequest request, SourceHistory history, ObjectSource source)
                 throws ObjectStoreException, IOException {
-            queueFor(buffers);
+            acquirePermit(buffers);
             try (var _ = Work.waitFor(Wait.DISK)) {
                 return imports.importObject(context, request, history, throttled(source));
             } finally {
@@ -198,7 +198,7 @@ public final class BucketWriter {
         /** Writes the body, and leaves the commit to the batch. */
         public void add(ObjectImports.Batch batch, PutRequest request, SourceHistory history, ObjectSource source)
                 throws ObjectStoreException, IOException {
-            queueFor(buffers);
+            acquirePermit(buffers);
             try (var _ = Work.waitFor(Wait.DISK)) {
                 batch.add(request, history, throttled(source));
             } finally {
@@ -208,7 +208,7 @@ public final class BucketWriter {
 
         private ObjectSource throttled(ObjectSource source) {
             return new ObjectSource() {
-                private long credit = Math.min(size, PREPAID);
+                private long credit = Math.min(size, PREPAID_BYTES);
 
                 @Override
                 public OptionalLong length() {
@@ -218,19 +218,19 @@ public final class BucketWriter {
                 @Override
                 public int read(ByteBuffer target) throws IOException {
                     int read;
-                    try (var _ = Work.waitFor(outside)) {
+                    try (var _ = Work.waitFor(externalWait)) {
                         read = source.read(target);
                     }
                     if (read > 0) {
-                        throttle.pass(Math.max(0, read - credit));
+                        throttle.throttleAndCount(Math.max(0, read - credit));
                         credit = Math.max(0, credit - read);
                     }
                     return read;
                 }
 
                 @Override
-                public Map<ChecksumAlgorithm, byte[]> expected() {
-                    return source.expected();
+                public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
+                    return source.expectedChecksums();
                 }
             };
         }
@@ -238,11 +238,11 @@ public final class BucketWriter {
         @Override
         public void close() {
             if (admitted) {
-                space.end(localBytes);
+                space.finishWrite(localBytes);
             }
-            if (size > LARGE) {
+            if (size > LARGE_OBJECT_BYTES) {
                 large.release();
-            } else if (size > PREPAID) {
+            } else if (size > PREPAID_BYTES) {
                 streams.release();
             }
         }

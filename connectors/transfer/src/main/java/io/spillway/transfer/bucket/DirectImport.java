@@ -67,21 +67,21 @@ public record DirectImport(TransferRequest request, Forecast forecast, BucketWri
         Map<Tally.Effect, DirectTargets.PackSize> moves = new LinkedHashMap<>();
         if (forecast.policies().size() == 1 && !forecast.locks().hasDefault()) {
             PolicyVersion version = forecast.policies().getFirst();
-            largeMoves(plan).stream().filter(move -> suits(version.policy(), move)).forEach(
+            largeMoves(plan).stream().filter(move -> allowsDirectImport(version.policy(), move)).forEach(
                     move -> targets.packSize(request, version, move).ifPresent(size -> moves.put(move, size)));
         }
         return moves;
     }
 
     /** Whether a file alone decides the move, and the policy wants no local copy of it, not even for a while. */
-    static boolean suits(Policy policy, Tally.Effect move) {
+    static boolean allowsDirectImport(Policy policy, Tally.Effect move) {
         return !policy.retains() && !policy.needsFullScans() && policy.budget().limits().isEmpty()
                 && policy.protect().target().or(move::target).equals(move.target())
                 && policy.rules().stream().anyMatch(rule -> rule.name().equals(move.rule()) && rule.pressure() == null
                         && rule.then() instanceof Rule.Action.Tier tier && tier.keepLocal().isZero());
     }
 
-    public List<Transfer.Notice> announce(Tally plan) {
+    public List<Transfer.Notice> describePlan(Tally plan) {
         return findMoves(plan).keySet().stream()
                 .map(move -> new Transfer.Notice("New small files that are due go straight to target "
                         + move.target().orElseThrow() + ", at the speed of its connection and without a local copy."
@@ -94,15 +94,15 @@ public record DirectImport(TransferRequest request, Forecast forecast, BucketWri
         Instant now = forecast.clock().instant();
         Map<Tally.Effect, List<Source>> due = new HashMap<>();
         for (Source file : files) {
-            forecast.of(file.facts()).ifPresent(move -> due.computeIfAbsent(move, _ -> new ArrayList<>()).add(file));
+            forecast.effectOf(file.facts()).ifPresent(move -> due.computeIfAbsent(move, _ -> new ArrayList<>()).add(file));
         }
         List<Group> groups = new ArrayList<>();
-        moves.forEach((move, size) -> cut(due.getOrDefault(move, List.of()), size, now)
+        moves.forEach((move, size) -> splitIntoPacks(due.getOrDefault(move, List.of()), size, now)
                 .forEach(pack -> groups.add(new Group(move, pack))));
         return groups;
     }
 
-    static List<List<Source>> cut(List<Source> files, DirectTargets.PackSize size, Instant now) {
+    static List<List<Source>> splitIntoPacks(List<Source> files, DirectTargets.PackSize size, Instant now) {
         List<List<Source>> packs = new ArrayList<>();
         long bytesLeft = -1;
         for (Source file : files.stream().filter(file -> file.bytes() < size.bytes())
@@ -126,7 +126,7 @@ public record DirectImport(TransferRequest request, Forecast forecast, BucketWri
     }
 
     /** Sends one pack, and returns the keys that are committed. */
-    public Set<ObjectKey> send(Group group) throws TransferException, ObjectStoreException {
+    public Set<ObjectKey> uploadPack(Group group) throws TransferException, ObjectStoreException {
         long bytes = group.files.stream().mapToLong(file -> CipherFormat.GCM.storedLength(file.bytes())).sum();
         Optional<DirectPack> opened = targets.open(request, forecast.policies().getFirst(), group.move, bytes);
         if (opened.isEmpty()) {

@@ -24,7 +24,7 @@ import io.spillway.transfer.Transfer.Notice;
 /** Predicts what the active policies and locks would do with an object right after its import. */
 public record Forecast(List<PolicyVersion> policies, InstantSource clock, ImportLocks locks) {
     /** Whether any policy governs the bucket; otherwise an object's facts need not be fetched. */
-    public boolean matters() {
+    public boolean hasPolicies() {
         return !policies.isEmpty();
     }
 
@@ -37,7 +37,7 @@ public record Forecast(List<PolicyVersion> policies, InstantSource clock, Import
 
     private static boolean isListed(Predicate.Leaf leaf) {
         return leaf instanceof Predicate.SizeIs || leaf instanceof Predicate.CreatedIs
-                || leaf instanceof Predicate.KeyStartsWith || leaf instanceof Predicate.PlaceIs
+                || leaf instanceof Predicate.KeyStartsWith || leaf instanceof Predicate.VersionPositionIs
                 || leaf instanceof Predicate.IsSet
                 || (leaf instanceof Predicate.ElapsedIs elapsed && elapsed.fact() == ElapsedFact.AGE);
     }
@@ -51,7 +51,7 @@ public record Forecast(List<PolicyVersion> policies, InstantSource clock, Import
     /** Returns the notices about all objects counted so far. */
     public List<Notice> notices() {
         return Stream.concat(locks.notices().stream(), policies.stream().map(PolicyVersion::policy)
-                .filter(policy -> !policy.folderDepths().isEmpty() && !policy.name().startsWith(Policy.LIFECYCLE))
+                .filter(policy -> !policy.folderDepths().isEmpty() && !policy.name().startsWith(Policy.LIFECYCLE_PREFIX))
                 .map(policy -> new Notice("This plan leaves out the rules of policy " + policy.name()
                         + " that ask about folders. They may move or DELETE a folder of which only the old files have arrived; pause the policy until the import is done.",
                         true)))
@@ -62,11 +62,11 @@ public record Forecast(List<PolicyVersion> policies, InstantSource clock, Import
         policies.forEach(
                 version -> version.policy().lock(facts, clock.instant()).ifPresent(retained -> locks.planByRule(
                         new Retention(Mode.valueOf(retained.then().mode().name()), retained.until()))));
-        of(facts).ifPresent(effect -> tally.add(effect, new Tally.Amount(1, facts.sizeKnown().orElse(0))));
+        effectOf(facts).ifPresent(effect -> tally.add(effect, new Tally.Amount(1, facts.sizeKnown().orElse(0))));
     }
 
     public boolean expires(Facts facts) {
-        return of(facts).filter(Effect::expires).isPresent();
+        return effectOf(facts).filter(Effect::expires).isPresent();
     }
 
     /** Whether a missing copy is explained by an expiry. Folders are unknown here, and a rule on them may hold or retain it. */
@@ -77,7 +77,7 @@ public record Forecast(List<PolicyVersion> policies, InstantSource clock, Import
     }
 
     /** An expiry wins over a move. */
-    Optional<Effect> of(Facts facts) {
+    Optional<Effect> effectOf(Facts facts) {
         Instant now = clock.instant();
         Optional<Effect> move = Optional.empty();
         for (PolicyVersion policy : policies) {

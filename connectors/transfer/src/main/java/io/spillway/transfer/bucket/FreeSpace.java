@@ -9,13 +9,13 @@ public final class FreeSpace {
     /** Enough for clients' writes while moves make space. */
     private static final long MAX_HEADROOM = 8L << 30;
     /** The volumes are measured once a second. */
-    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long MEASURE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** A file system block and the metadata add this many bytes to an object. */
     private static final long OVERHEAD = 4096;
 
     private final Tiering tiering;
     private final long headroom;
-    private long measured = System.nanoTime() - FRESH_NANOS;
+    private long measured = System.nanoTime() - MEASURE_INTERVAL_NANOS;
     private long available;
     private long writing;
     /** Written since the last measurement, which the next one may not show yet. */
@@ -32,12 +32,12 @@ public final class FreeSpace {
     }
 
     /** The size of the largest object that empty disks could take. */
-    long largest() {
+    long maxObjectBytes() {
         return tiering.capacity().total() - headroom - OVERHEAD;
     }
 
     public synchronized boolean fits(long bytes) {
-        if (System.nanoTime() - measured >= FRESH_NANOS) {
+        if (System.nanoTime() - measured >= MEASURE_INTERVAL_NANOS) {
             available = tiering.capacity().free() - headroom - writing - written;
             written = 0;
             measured = System.nanoTime();
@@ -45,8 +45,8 @@ public final class FreeSpace {
         return bytes + OVERHEAD <= available;
     }
 
-    /** Reserves space for a write. The caller must then call {@link #end}. */
-    synchronized void begin(long bytes) throws TransferException.NoSpace {
+    /** Reserves space for a write. The caller must then call {@link #finishWrite}. */
+    synchronized void reserve(long bytes) throws TransferException.NoSpace {
         if (!fits(bytes)) {
             throw new TransferException.NoSpace(bytes);
         }
@@ -54,7 +54,7 @@ public final class FreeSpace {
         writing += bytes + OVERHEAD;
     }
 
-    synchronized void end(long bytes) {
+    synchronized void finishWrite(long bytes) {
         writing -= bytes + OVERHEAD;
         written += bytes + OVERHEAD;
     }

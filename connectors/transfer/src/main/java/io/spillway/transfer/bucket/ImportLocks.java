@@ -34,7 +34,7 @@ public final class ImportLocks {
     private final Map<Mode, LongSummaryStatistics> ends = new EnumMap<>(Mode.class);
     private final Map<Mode, LongSummaryStatistics> byRules = new EnumMap<>(Mode.class);
     private long holds;
-    private long over;
+    private long expiredRetentions;
     private boolean countsFromImport;
 
     public ImportLocks(TransferRequest request, Optional<DefaultRetention> byDefault, InstantSource clock)
@@ -91,7 +91,7 @@ public final class ImportLocks {
                     ends.computeIfAbsent(retention.mode(), _ -> new LongSummaryStatistics())
                             .accept(retention.until().getEpochSecond());
                 } else {
-                    over++;
+                    expiredRetentions++;
                 }
             });
         }
@@ -100,7 +100,7 @@ public final class ImportLocks {
     /**
      * Returns the changes that make a copy's lock at least as strict as its source's. An import never weakens a lock.
      */
-    public List<Change> missing(ObjectLock wanted, ObjectLock has) {
+    public List<Change> requiredChanges(ObjectLock wanted, ObjectLock has) {
         List<Change> changes = new ArrayList<>();
         Instant now = clock.instant();
         wanted.retention().filter(retention -> retention.until().isAfter(now)).ifPresent(retention -> {
@@ -139,8 +139,8 @@ public final class ImportLocks {
             // A warning stops a script that lacks --yes. Scripts for format 24 know neither the option nor such rules.
             notices.add(new Notice(String.join(" ", sentences), fromMtime || !byRules.isEmpty(), true));
         }
-        if (over > 0) {
-            notices.add(new Notice("The retention of " + objects(over) + " has ended already.", false));
+        if (expiredRetentions > 0) {
+            notices.add(new Notice("The retention of " + objects(expiredRetentions) + " has ended already.", false));
         }
         return notices;
     }

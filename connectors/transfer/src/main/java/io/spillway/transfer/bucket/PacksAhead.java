@@ -102,7 +102,7 @@ public final class PacksAhead implements Transfer.Items {
             if (stored == null) {
                 // A failure ends the job's attempt. Until then, the batches must not send the pack again.
                 stored = Set.of();
-                stored = direct.send(group);
+                stored = direct.uploadPack(group);
             }
             return stored;
         }

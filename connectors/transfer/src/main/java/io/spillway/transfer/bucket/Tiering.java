@@ -14,10 +14,10 @@ import io.spillway.policy.Policy.PolicyVersion;
 /** What an import needs from the tiering engine, so that an archive larger than the local disks can flow through to its target. */
 public interface Tiering {
     /** The policy that governs a bucket and the bucket's S3 lifecycle, as far as they exist. The bucket need not exist. */
-    List<PolicyVersion> governing(AccountName account, ContainerName bucket) throws ObjectStoreException;
+    List<PolicyVersion> governingPolicies(AccountName account, ContainerName bucket) throws ObjectStoreException;
 
     /** Asks for a run of a policy now, and returns at once. Returns the reason if it cannot run. */
-    Optional<String> run(PolicyVersion policy);
+    Optional<String> requestRun(PolicyVersion policy);
 
     /** False if the policy is paused or frozen, or runs only on request. */
     boolean isScheduled(PolicyVersion policy);
@@ -41,7 +41,7 @@ public interface Tiering {
 
     /** Finds objects that are still listed but whose data is lost. It reads only metadata. */
     interface Losses {
-        Set<VersionId> among(ContainerName bucket, List<ObjectStat> objects) throws ObjectStoreException;
+        Set<VersionId> findLost(ContainerName bucket, List<ObjectStat> objects) throws ObjectStoreException;
     }
 
     /** Capacity in logical bytes: an object with two replicas counts once. */

@@ -47,7 +47,7 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
                     "the folder " + text + " is not an absolute path; the appliance has another working directory");
         }
         Path path = allowed(text, granted.isPresent());
-        return timed(path, () -> identify(text, path, granted));
+        return callWithTimeout(path, () -> identify(text, path, granted));
     }
 
     private static Folder identify(String text, Path path, OptionalLong granted) throws Refused {
@@ -71,7 +71,7 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
     public void create(String text) throws Refused {
         if (text.startsWith("/") && text.indexOf('\0') < 0) {
             Path path = allowed(text, /* granted= */ false);
-            Path _ = timed(path, () -> {
+            Path _ = callWithTimeout(path, () -> {
                 try {
                     return Files.createDirectories(path);
                 } catch (IOException e) {
@@ -83,14 +83,14 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
 
     private Path allowed(String text, boolean granted) throws Refused {
         Path given = FileNames.path(text).normalize();
-        Path path = timed(given, () -> real(given));
+        Path path = callWithTimeout(given, () -> real(given));
         requireAllowed(path, granted);
         return path;
     }
 
-    private static <T> T timed(Path folder, CallTimeout.Call<T, Refused> call) throws Refused {
+    private static <T> T callWithTimeout(Path folder, CallTimeout.Call<T, Refused> call) throws Refused {
         try {
-            return FolderWatch.of(folder).brief().call(call, Refused.class);
+            return FolderWatch.of(folder).shortTimeout().call(call, Refused.class);
         } catch (TimeoutException e) {
             throw new Refused(String.valueOf(e.getMessage()));
         }
@@ -99,14 +99,14 @@ public record AllowedFolders(String setting, Supplier<List<Path>> roots, Supplie
     /**
      * Returns an error message if the folder hangs. It never blocks, and must be called repeatedly to detect a hang.
      */
-    public static Optional<String> hang(Folder folder) {
-        return FolderWatch.of(FileNames.path(folder.path())).look();
+    public static Optional<String> detectHang(Folder folder) {
+        return FolderWatch.of(FileNames.path(folder.path())).checkForHang();
     }
 
     /** Resolves a root or a folder of the appliance. One that hangs must not hold up transfers that do not use it. */
     private static Path resolved(Path folder) {
         try {
-            Path real = timed(folder, () -> real(folder));
+            Path real = callWithTimeout(folder, () -> real(folder));
             RESOLVED.put(folder, real);
             return real;
         } catch (Refused _) {

@@ -48,7 +48,7 @@ public final class ExportedFile {
     /**
      * Describes the file of an object.
      *
-     * @param name accepted by {@link #objection}
+     * @param name accepted by {@link #invalidPathReason}
      * @param rootPermissions of the export's folder, for whatever has none recorded
      */
     ExportedFile(Path root, int rootPermissions, String name, ObjectStat object) {
@@ -76,7 +76,7 @@ public final class ExportedFile {
     }
 
     /** Why a key cannot be a path below the export's folder; empty if it can. */
-    public static Optional<String> objection(String name, long size) {
+    public static Optional<String> invalidPathReason(String name, long size) {
         if (name.endsWith("/") && size > 0) {
             return Optional.of("it ends in a slash, but has contents");
         }
@@ -187,7 +187,7 @@ public final class ExportedFile {
         try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             Writeback writeback = new Writeback(file);
             while (read(content, buffer.clear()) >= 0) {
-                throttle.pass(buffer.flip().remaining());
+                throttle.throttleAndCount(buffer.flip().remaining());
                 writeback.write(buffer);
             }
             boolean owned = setAttributes(temporary);

@@ -41,7 +41,7 @@ public record FileMetadata(Optional<Integer> mode, Optional<Integer> uid, Option
     }
 
     /** Whether {@link #write} made this metadata of the file as it is now. It saves parsing for the usual object. */
-    static boolean isWrittenOf(Map<String, String> metadata, FileStatus file) {
+    static boolean matchesFile(Map<String, String> metadata, FileStatus file) {
         return TimeNotation.formatSeconds(file.modified()).equals(metadata.get("mtime"))
                 && Integer.toOctalString(file.mode()).equals(metadata.get("file-permissions"))
                 && Integer.toUnsignedString(file.uid()).equals(metadata.get("file-owner"))

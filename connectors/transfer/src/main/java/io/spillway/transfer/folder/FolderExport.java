@@ -51,7 +51,7 @@ public final class FolderExport implements Transfer {
     private final Throttle throttle;
     /** The bytes that the batches of this job may hold. Ten batches, in a heap of 320 MiB, fill 1 Gbit/s at 60 ms. */
     private final Semaphore memory = new Semaphore(
-            Math.clamp(Hardware.here().heap() / 8, 2 * ItemBatch.MAX_BYTES, 64 * ItemBatch.MAX_BYTES), true);
+            Math.clamp(Hardware.detect().heap() / 8, 2 * ItemBatch.MAX_BYTES, 64 * ItemBatch.MAX_BYTES), true);
 
     public FolderExport(TransferRequest request, Folder folder, AllowedFolders allowed, Bucket bucket,
             Throttle throttle) {
@@ -115,9 +115,9 @@ public final class FolderExport implements Transfer {
                     for (ObjectStat object : listing.objects()) {
                         String name = object.ref().key().value().substring(request.prefix().length());
                         if (!excludes.matches(name)) {
-                            page.add(ExportedFile.objection(name, object.size())
+                            page.add(ExportedFile.invalidPathReason(name, object.size())
                                     .<Item>map(why -> new Skipped(name, Kind.BAD_NAME, why))
-                                    .orElseGet(() -> new Exported(name, object, destination)));
+                                    .orElseGet(() -> new ExportItem(name, object, destination)));
                         }
                     }
                 }
@@ -128,11 +128,11 @@ public final class FolderExport implements Transfer {
     }
 
     @Override
-    public void conclude(Tally compared) {}
+    public void finishComparison(Tally compared) {}
 
     /** Objects that share their requests to a target, and their syncs. */
     private final class Batch extends ItemBatch {
-        private final List<Exported> objects = members(Exported.class);
+        private final List<ExportItem> objects = members(ExportItem.class);
         private final Destination destination;
 
         Batch(List<Item> members, Destination destination) {
@@ -148,18 +148,18 @@ public final class FolderExport implements Transfer {
 
         @Override
         protected void copyTogether() throws ObjectStoreException {
-            Map<Exported, ExportedFile> wanted = new LinkedHashMap<>();
-            for (Exported object : objects) {
+            Map<ExportItem, ExportedFile> wanted = new LinkedHashMap<>();
+            for (ExportItem object : objects) {
                 object.fileToWrite().ifPresent(file -> wanted.put(object, file));
             }
             if (wanted.isEmpty()) {
                 return;
             }
             try (ExportWriter writer = new ExportWriter(destination, wanted.size())) {
-                Map<Exported, Boolean> owned = fetchAndWrite(wanted, writer);
+                Map<ExportItem, Boolean> owned = fetchAndWrite(wanted, writer);
                 writer.publish(!request.has(Option.OVERWRITE));
                 wanted.forEach((object, file) -> object.written = Optional.ofNullable(owned.get(object))
-                        .map(hasOwner -> new Written(file.type(), object.bytes(), hasOwner)));
+                        .map(hasOwner -> new WriteResult(file.type(), object.bytes(), hasOwner)));
             } catch (IOException _) {
                 // A file may be renamed but not durable, so each is rewritten individually.
                 wanted.keySet().forEach(object -> object.inDoubt = true);
@@ -170,16 +170,16 @@ public final class FolderExport implements Transfer {
         }
 
         /** Returns, for each object that was written, whether its owner could be set. */
-        private Map<Exported, Boolean> fetchAndWrite(Map<Exported, ExportedFile> wanted, ExportWriter writer)
+        private Map<ExportItem, Boolean> fetchAndWrite(Map<ExportItem, ExportedFile> wanted, ExportWriter writer)
                 throws ObjectStoreException {
-            int bytes = Math.toIntExact(wanted.keySet().stream().mapToLong(Exported::bytes).sum());
+            int bytes = Math.toIntExact(wanted.keySet().stream().mapToLong(ExportItem::bytes).sum());
             try (var _ = Work.waitFor(Wait.QUEUE)) {
                 memory.acquireUninterruptibly(bytes);
             }
             try {
-                throttle.check();
+                throttle.throwIfStopped();
                 var contents = bucket.fetch(wanted.keySet().stream().map(object -> object.listed).toList()).iterator();
-                Map<Exported, Boolean> owned = new HashMap<>();
+                Map<ExportItem, Boolean> owned = new HashMap<>();
                 wanted.forEach((object, file) -> contents.next().ifPresent(content -> {
                     try (content) {
                         owned.put(object, writer.write(file, content, throttle));
@@ -194,9 +194,9 @@ public final class FolderExport implements Transfer {
         }
     }
 
-    private record Written(int type, long size, boolean hasOwner) {}
+    private record WriteResult(int type, long size, boolean hasOwner) {}
 
-    private final class Exported implements Item {
+    private final class ExportItem implements Item {
         private final String name;
         private final ObjectKey key;
         private final ObjectStat listed;
@@ -205,10 +205,10 @@ public final class FolderExport implements Transfer {
         /** Shared by the members of a batch. */
         private Map<Path, Boolean> realFolders = Map.of();
         /** The result, if the batch has already written this file. */
-        private Optional<Written> written = Optional.empty();
+        private Optional<WriteResult> written = Optional.empty();
         private boolean inDoubt;
 
-        Exported(String name, ObjectStat listed, Destination destination) {
+        ExportItem(String name, ObjectStat listed, Destination destination) {
             this.name = name;
             this.key = listed.ref().key();
             this.listed = listed;
@@ -287,7 +287,7 @@ public final class FolderExport implements Transfer {
             if (file.difference(existing.get(), object.size()).isEmpty()) {
                 return Optional.of(Count.UNCHANGED);
             }
-            if (isKept(file, existing.get())) {
+            if (shouldKeepExisting(file, existing.get())) {
                 tally.report(Kind.NEWER, name, "the file was modified " + existing.get().modified());
                 return Optional.empty();
             }
@@ -299,9 +299,9 @@ public final class FolderExport implements Transfer {
         }
 
         /** Gives a Swift large object the size of its segments; empty if they cannot be found, which the tally then lists. */
-        private Optional<ObjectStat> joined(Tally tally) throws ObjectStoreException {
+        private Optional<ObjectStat> statWithSegments(Tally tally) throws ObjectStoreException {
             Optional<ObjectStat> stored = manifest ? bucket.current(key) : Optional.of(listed);
-            if (!manifest || stored.filter(Exported::isManifest).isEmpty()) {
+            if (!manifest || stored.filter(ExportItem::isManifest).isEmpty()) {
                 return stored;
             }
             try (ObjectContent content = bucket.open(key)) {
@@ -320,13 +320,13 @@ public final class FolderExport implements Transfer {
                     "its content or its Swift segments cannot be read: " + failure.getMessage());
         }
 
-        private boolean isKept(ExportedFile file, FileStatus existing) {
+        private boolean shouldKeepExisting(ExportedFile file, FileStatus existing) {
             return !request.has(Option.OVERWRITE) && file.isOlderThan(existing);
         }
 
         @Override
         public void plan(Tally tally) throws ObjectStoreException {
-            Optional<ObjectStat> object = joined(tally);
+            Optional<ObjectStat> object = statWithSegments(tally);
             if (object.isPresent()) {
                 try {
                     Optional<Count> work = examine(object.get(), file(object.get()), tally);
@@ -351,14 +351,14 @@ public final class FolderExport implements Transfer {
                 count(written.get(), tally);
                 return;
             }
-            Optional<ObjectStat> object = joined(tally);
+            Optional<ObjectStat> object = statWithSegments(tally);
             if (object.isEmpty()) {
                 return;
             }
             try {
                 ExportedFile file = file(object.get());
                 Optional<Count> work = examine(object.get(), file, tally);
-                if (work.equals(Optional.of(Count.UNCHANGED)) && !inDoubt && hasContents(file, object.get())) {
+                if (work.equals(Optional.of(Count.UNCHANGED)) && !inDoubt && contentsMatch(file, object.get())) {
                     tally.add(Count.UNCHANGED, object.get().size());
                 } else if (work.isPresent()) {
                     write(tally);
@@ -386,11 +386,11 @@ public final class FolderExport implements Transfer {
                 ExportedFile file = file(content.stat());
                 boolean owned = writer.write(file, content, throttle);
                 writer.publish(!request.has(Option.OVERWRITE));
-                count(new Written(file.type(), content.stat().size(), owned), tally);
+                count(new WriteResult(file.type(), content.stat().size(), owned), tally);
             }
         }
 
-        private void count(Written file, Tally tally) {
+        private void count(WriteResult file, Tally tally) {
             if (!file.hasOwner()) {
                 tally.report(Kind.OWNER_NOT_SET, name, "");
             }
@@ -401,7 +401,7 @@ public final class FolderExport implements Transfer {
         }
 
         /** An imported ETag need not be an MD5, so only the object's bytes can show a difference. */
-        private boolean hasContents(ExportedFile file, ObjectStat object) throws IOException, ObjectStoreException {
+        private boolean contentsMatch(ExportedFile file, ObjectStat object) throws IOException, ObjectStoreException {
             if (!request.has(Option.CHECKSUM)) {
                 return true;
             }
@@ -414,7 +414,7 @@ public final class FolderExport implements Transfer {
             ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
             try (ObjectContent content = bucket.open(key)) {
                 while (content.read(buffer.clear()) >= 0) {
-                    throttle.pass(buffer.position());
+                    throttle.throttleAndCount(buffer.position());
                     digest.update(buffer.array(), buffer.position());
                 }
             }
@@ -423,7 +423,7 @@ public final class FolderExport implements Transfer {
 
         @Override
         public void compare(Tally tally) throws ObjectStoreException {
-            Optional<ObjectStat> found = joined(tally);
+            Optional<ObjectStat> found = statWithSegments(tally);
             if (found.isEmpty()) {
                 return;
             }
@@ -431,11 +431,11 @@ public final class FolderExport implements Transfer {
             ExportedFile file = file(object);
             tally.add(Count.TOTAL, object.size());
             try {
-                Optional<FileStatus> existing = isForbidden(file) ? Optional.empty() : settled(file, tally);
+                Optional<FileStatus> existing = isForbidden(file) ? Optional.empty() : finalizeAndStat(file, tally);
                 Optional<String> difference = existing.flatMap(status -> file.difference(status, object.size()));
                 if (existing.isEmpty()) {
                     tally.report(Kind.MISSING, name, "");
-                } else if (difference.isEmpty() && hasContents(file, object)) {
+                } else if (difference.isEmpty() && contentsMatch(file, object)) {
                     List<String> missing = file.missingAttributes();
                     if (!missing.isEmpty()) {
                         tally.report(Kind.EXTENDED_ATTRIBUTES, name, String.join(", ", missing));
@@ -457,7 +457,7 @@ public final class FolderExport implements Transfer {
          * Sets a folder's time and mode after the copy, because writing into it changes the time and the mode may
          * forbid writing.
          */
-        private Optional<FileStatus> settled(ExportedFile file, Tally tally) throws IOException {
+        private Optional<FileStatus> finalizeAndStat(ExportedFile file, Tally tally) throws IOException {
             // A folder's attributes are set through its path, so the path is checked for symbolic links again.
             Optional<FileStatus> existing = file
                     .existing(file.type() == FileStatus.FOLDER ? new HashMap<>() : realFolders);

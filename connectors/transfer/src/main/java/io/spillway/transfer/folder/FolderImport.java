@@ -52,9 +52,9 @@ import io.spillway.transfer.folder.FolderWalk.Entry;
 /** Copies a folder into a bucket. Each object gets its file's modification time as its last-modified time. */
 public final class FolderImport implements Transfer {
     /** A file that changes during this many consecutive reads is reported as unstable. */
-    private static final int ATTEMPTS = 3;
+    private static final int MAX_READ_ATTEMPTS = 3;
     /** Read and search for group and others. A folder that denies more of these than the root is kept, or an export would open it. */
-    private static final int SHARED = 0055;
+    private static final int GROUP_OTHER_READ_SEARCH = 0055;
     private static final int READ_BY_ALL = 0444;
     /** A worker reads a batch's files sequentially, so larger batches would not hide a share's latency. */
     private static final int BATCH_FILES = 128;
@@ -124,7 +124,7 @@ public final class FolderImport implements Transfer {
         Items entries = () -> {
             Optional<Entry> entry = walk.next();
             if (entry.isPresent()) {
-                throttle.check();
+                throttle.throwIfStopped();
                 return Optional.of(item(entry.get(), rootMode));
             }
             requireMounted();
@@ -141,8 +141,8 @@ public final class FolderImport implements Transfer {
     }
 
     @Override
-    public List<Notice> announce(Tally plan) {
-        return direct.announce(plan);
+    public List<Notice> describePlan(Tally plan) {
+        return direct.describePlan(plan);
     }
 
     /** Fails the attempt if the share is unmounted, instead of reporting each file as a failure. */
@@ -157,10 +157,10 @@ public final class FolderImport implements Transfer {
                 yield new Skipped(name, kind, detail);
             }
             case Entry.Found found when found.status().type() == FileStatus.FOLDER && !found.emptyFolder()
-                    && !request.has(Option.ALL_FOLDERS) && (rootMode & ~found.status().mode() & SHARED) == 0 ->
+                    && !request.has(Option.ALL_FOLDERS) && (rootMode & ~found.status().mode() & GROUP_OTHER_READ_SEARCH) == 0 ->
                 new FileOmissions(found);
             case Entry.Found found -> bucket.key(found.name())
-                    .<Item>map(key -> writer.tooLarge(found.status().length())
+                    .<Item>map(key -> writer.tooLargeReason(found.status().length())
                             .<Item>map(why -> new Skipped(found.name(), Kind.TOO_LARGE, why))
                             .orElseGet(() -> new File(found, key)))
                     .orElseGet(() -> new Skipped(found.name(), Kind.BAD_NAME,
@@ -169,7 +169,7 @@ public final class FolderImport implements Transfer {
     }
 
     @Override
-    public List<Notice> planned() {
+    public List<Notice> planNotices() {
         List<Notice> notices = new ArrayList<>(forecast.notices());
         if (!sawReads) {
             notices.add(
@@ -187,7 +187,7 @@ public final class FolderImport implements Transfer {
     }
 
     @Override
-    public void conclude(Tally compared) throws ObjectStoreException {
+    public void finishComparison(Tally compared) throws ObjectStoreException {
         bucket.countExtra(compared);
     }
 
@@ -205,7 +205,7 @@ public final class FolderImport implements Transfer {
 
     /** Whether the access time stems from the import that wrote the object. Only root and the owner read without a trace. */
     private static boolean isOwnRead(FileStatus file, ObjectStat object) throws IOException {
-        return Duration.between(object.version().written(), file.accessed()).abs().toMinutes() == 0
+        return Duration.between(object.version().writtenAt(), file.accessed()).abs().toMinutes() == 0
                 && !List.of(0, file.uid()).contains(FileStatus.read(Path.of("/proc/self")).uid());
     }
 
@@ -273,7 +273,7 @@ public final class FolderImport implements Transfer {
     private final class File implements Item, DirectImport.Source {
         private final Entry.Found entry;
         private final ObjectKey key;
-        /** The current object. It has its tags only after {@link #lookUpAlone}. */
+        /** The current object. It has its tags only after {@link #reloadObject}. */
         private Optional<ObjectStat> object = Optional.empty();
         private boolean lost;
         private Instant knownRead = Instant.EPOCH;
@@ -296,7 +296,7 @@ public final class FolderImport implements Transfer {
             return entry.status().length();
         }
 
-        private void lookUpAlone() throws ObjectStoreException {
+        private void reloadObject() throws ObjectStoreException {
             object = bucket.current(key);
             lost = object.isPresent() && bucket.isLost(object.get());
         }
@@ -318,15 +318,15 @@ public final class FolderImport implements Transfer {
             if (lastRead(file).isPresent()) {
                 sawReads = true;
             }
-            describe(tally);
+            reportFindings(tally);
             if (isUpToDate(file)) {
                 tally.add(Count.UNCHANGED, file.length());
-            } else if (object.isPresent() && isKept(object.get(), file)) {
+            } else if (object.isPresent() && shouldKeepExisting(object.get(), file)) {
                 reportKept(tally, object.get());
             } else {
                 tally.add(object.isPresent() ? Count.CHANGED : Count.NEW, file.length());
                 forecast.locks().planNew(ObjectLock.NONE, lastModified(file));
-                if (forecast.matters()) {
+                if (forecast.hasPolicies()) {
                     previewRules(file, tally);
                 }
             }
@@ -334,11 +334,11 @@ public final class FolderImport implements Transfer {
 
         private void previewRules(FileStatus file, Tally tally) throws ObjectStoreException {
             if (object.isPresent()) {
-                lookUpAlone();
+                reloadObject();
             }
             forecast.count(facts().withTags(tags(object).pairs()), tally);
             if (object.isPresent()) {
-                bucket.displaced(object.get(), lastModified(file), forecast.clock().instant())
+                bucket.factsWhenNoncurrent(object.get(), lastModified(file), forecast.clock().instant())
                         .filter(forecast::expires).ifPresent(facts -> forecast.count(facts, tally));
             }
         }
@@ -386,9 +386,9 @@ public final class FolderImport implements Transfer {
         /** Reads the object that the file would replace, with its tags. False if that object has to be kept. */
         private boolean mayWrite(FileStatus file) throws ObjectStoreException {
             if (object.isPresent()) {
-                lookUpAlone();
+                reloadObject();
             }
-            return object.isEmpty() || !isKept(object.get(), file);
+            return object.isEmpty() || !shouldKeepExisting(object.get(), file);
         }
 
         private PutRequest putRequest(FileStatus file, SourceFile source) {
@@ -399,7 +399,7 @@ public final class FolderImport implements Transfer {
         }
 
         private SourceHistory history(FileStatus file) {
-            return SourceHistory.of(file.modified()).readAt(lastRead(file));
+            return SourceHistory.of(file.modified()).withLastRead(lastRead(file));
         }
 
         @Override
@@ -407,10 +407,10 @@ public final class FolderImport implements Transfer {
             tally.add(Count.TOTAL, bytes());
             if (stored) {
                 tally.add(Count.COPIED, bytes());
-                describe(tally);
+                reportFindings(tally);
                 return;
             }
-            for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            for (int attempt = 0; attempt < MAX_READ_ATTEMPTS; attempt++) {
                 try {
                     FileStatus file = attempt == 0 ? entry.status() : FileStatus.of(entry.path());
                     if (file.type() != entry.status().type()) {
@@ -421,8 +421,8 @@ public final class FolderImport implements Transfer {
                 } catch (SourceFile.Changed | ObjectStoreException.PreconditionFailed
                         | ObjectStoreException.NoSuchKey _) {
                     // The file or the object has changed since it was looked at.
-                    throttle.check();
-                    lookUpAlone();
+                    throttle.throwIfStopped();
+                    reloadObject();
                 } catch (ObjectStoreException.RetentionTooLong e) {
                     tally.report(Kind.UNWRITABLE, name(), String.valueOf(e.getMessage()));
                     return;
@@ -437,16 +437,16 @@ public final class FolderImport implements Transfer {
         }
 
         private void copy(FileStatus file, Tally tally) throws IOException, TransferException, ObjectStoreException {
-            if (isUpToDate(file) && hasContents(object.get(), file)) {
+            if (isUpToDate(file) && contentsMatch(object.get(), file)) {
                 Optional<Instant> read = lastRead(file).filter(knownRead.plus(ObjectImports.READ_STEP)::isBefore);
                 if (read.isPresent() && !isOwnRead(file, object.get())) {
                     writer.noteRead(object.get(), read.get());
                 }
-                if (writer.wrote(object.get()) && !object.get().storageClass().equals(ObjectStat.STANDARD)) {
+                if (writer.isWrittenByThisJob(object.get()) && !object.get().storageClass().equals(ObjectStat.STANDARD)) {
                     // Its pack was committed after the last checkpoint, and still needs the backup.
                     plannedDirectMoves.forEach(move -> tally.add(move, Tally.Amount.NONE));
                 }
-                tally.add(writer.wrote(object.get()) ? Count.COPIED : Count.UNCHANGED, file.length());
+                tally.add(writer.isWrittenByThisJob(object.get()) ? Count.COPIED : Count.UNCHANGED, file.length());
             } else if (mayWrite(file)) {
                 try (BucketWriter.Write write = writer.begin(file.length());
                         SourceFile source = SourceFile.open(entry.path(), file)) {
@@ -456,7 +456,7 @@ public final class FolderImport implements Transfer {
                 reportKept(tally, object.orElseThrow());
                 return;
             }
-            describe(tally);
+            reportFindings(tally);
         }
 
         @Override
@@ -474,7 +474,7 @@ public final class FolderImport implements Transfer {
             tally.add(Count.SHARED, object.get().size());
             Optional<String> difference = difference(object.get(), file);
             try {
-                if (difference.isEmpty() && !hasContents(object.get(), file)) {
+                if (difference.isEmpty() && !contentsMatch(object.get(), file)) {
                     difference = Optional.of("contents");
                 }
             } catch (IOException e) {
@@ -495,7 +495,7 @@ public final class FolderImport implements Transfer {
             if (file.type() != FileStatus.LINK && object.size() != file.length()) {
                 return Optional.of("size");
             }
-            Optional<String> attribute = FileMetadata.isWrittenOf(object.attributes().metadata(), file)
+            Optional<String> attribute = FileMetadata.matchesFile(object.attributes().metadata(), file)
                     ? Optional.empty()
                     : metadata(object).difference(file);
             return attribute.or(() -> object.modified().isAfter(lastModified(file))
@@ -503,13 +503,13 @@ public final class FolderImport implements Transfer {
                     : Optional.empty());
         }
 
-        private boolean hasContents(ObjectStat object, FileStatus file) throws IOException {
+        private boolean contentsMatch(ObjectStat object, FileStatus file) throws IOException {
             return !request.has(Option.CHECKSUM)
                     || SourceFile.etag(entry.path(), file, object.partSizes(), throttle).equals(object.etag());
         }
 
         /** Whether the object is newer than the file, so that replacing it could lose data. */
-        private boolean isKept(ObjectStat object, FileStatus file) {
+        private boolean shouldKeepExisting(ObjectStat object, FileStatus file) {
             Optional<Instant> recorded = metadata(object).modified();
             boolean sameFile = object.size() == file.length()
                     && recorded.filter(time -> time.getEpochSecond() == file.modified().getEpochSecond()).isPresent();
@@ -529,7 +529,7 @@ public final class FolderImport implements Transfer {
             tally.report(Kind.NEWER, name(), "the object was written " + object.modified());
         }
 
-        private void describe(Tally tally) {
+        private void reportFindings(Tally tally) {
             new FileOmissions(entry).plan(tally);
             if (entry.status().type() == FileStatus.LINK) {
                 tally.report(Kind.SYMBOLIC_LINK, name(), "");

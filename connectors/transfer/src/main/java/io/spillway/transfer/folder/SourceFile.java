@@ -62,7 +62,7 @@ abstract class SourceFile implements ObjectSource, Closeable {
         ByteBuffer buffer = ByteBuffer.allocate(Math.clamp(listed.size(), 1, BLOCK));
         try (SourceFile file = open(path, listed)) {
             while (file.read(buffer.clear()) >= 0) {
-                throttle.pass(buffer.position());
+                throttle.throttleAndCount(buffer.position());
                 digest.update(buffer.array(), buffer.position());
             }
         }
@@ -80,7 +80,7 @@ abstract class SourceFile implements ObjectSource, Closeable {
     }
 
     @Override
-    public Map<ChecksumAlgorithm, byte[]> expected() {
+    public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
         return Map.of();
     }
 

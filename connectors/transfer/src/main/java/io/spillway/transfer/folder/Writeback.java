@@ -12,7 +12,7 @@ import java.util.concurrent.FutureTask;
 /** Syncs a large file while it is written. Otherwise the disk would start only when the download is over. For one thread. */
 final class Writeback {
 
-    private static final int STEP = 16 << 20;
+    private static final int SYNC_INTERVAL_BYTES = 16 << 20;
 
     private final FileChannel file;
     private Future<?> sync = CompletableFuture.completedFuture(true);
@@ -26,7 +26,7 @@ final class Writeback {
         while (bytes.hasRemaining()) {
             unsynced += file.write(bytes);
         }
-        if (unsynced >= STEP && sync.isDone()) {
+        if (unsynced >= SYNC_INTERVAL_BYTES && sync.isDone()) {
             awaitSync();
             unsynced = 0;
             FutureTask<Boolean> next = new FutureTask<>(() -> {

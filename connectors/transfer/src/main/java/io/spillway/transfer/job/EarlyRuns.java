@@ -33,8 +33,8 @@ final class EarlyRuns {
     }
 
     /** An early run must not delete or lock anything prematurely, or evaluate a partly imported folder. */
-    static boolean suits(Policy policy) {
-        return !policy.name().startsWith(Policy.LIFECYCLE) && !policy.retains() && !policy.needsFullScans()
+    static boolean canRunEarly(Policy policy) {
+        return !policy.name().startsWith(Policy.LIFECYCLE_PREFIX) && !policy.retains() && !policy.needsFullScans()
                 && policy.rules().stream().noneMatch(rule -> rule.then() instanceof Rule.Action.Expire);
     }
 

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.transfer.Finding;
@@ -27,17 +27,17 @@ public final class JobStore {
     private static final RowCodec<List<Map.Entry<String, String>>> CREDENTIALS = RowLayout.TRANSFER_CREDENTIALS.ofLines(
             row -> Map.entry(row.text("name"), row.text("value")), entry -> List.of(entry.getKey(), entry.getValue()));
 
-    private final KeptTexts texts;
+    private final StateStore stateStore;
 
-    /** @param texts must seal the secret kinds */
-    public JobStore(KeptTexts texts) {
-        this.texts = texts;
+    /** @param stateStore must seal the secret kinds */
+    public JobStore(StateStore stateStore) {
+        this.stateStore = stateStore;
     }
 
     void remove(String id) throws ObjectStoreException {
         removeCredentials(id);
-        for (String page : texts.all(FINDINGS.prefix() + id + "/").keySet()) {
-            texts.forget(page);
+        for (String page : stateStore.list(FINDINGS.prefix() + id + "/").keySet()) {
+            stateStore.delete(page);
         }
     }
 
@@ -56,7 +56,7 @@ public final class JobStore {
         for (int i = 0; i < findings.size(); i++) {
             page.append(FINDINGS.encode(List.of(findings.get(i)))).append('\n');
             if (page.length() >= PAGE_CHARS || i == findings.size() - 1) {
-                texts.keep("%s%s/%s/%09d".formatted(FINDINGS.prefix(), id, phase, first), page.toString());
+                stateStore.save("%s%s/%s/%09d".formatted(FINDINGS.prefix(), id, phase, first), page.toString());
                 page.setLength(0);
                 first = position + i + 1;
             }
@@ -66,7 +66,7 @@ public final class JobStore {
     /** The findings that the job's checkpoint counts, in the order of the source. */
     List<Finding> findings(TransferJob job, Phase phase) {
         List<Finding> findings = new ArrayList<>();
-        FINDINGS.under(job.id() + "/" + phase + "/").in(texts).all().forEach((position, page) -> {
+        FINDINGS.under(job.id() + "/" + phase + "/").in(stateStore).all().forEach((position, page) -> {
             // Any other page was left by an attempt that never reached its checkpoint.
             if (Long.parseLong(position) == findings.size()) {
                 findings.addAll(page);
@@ -76,7 +76,7 @@ public final class JobStore {
     }
 
     synchronized void saveCredentials(String id, Map<String, String> credentials) throws ObjectStoreException {
-        CREDENTIALS.in(texts).put(id, List.copyOf(credentials.entrySet()));
+        CREDENTIALS.in(stateStore).put(id, List.copyOf(credentials.entrySet()));
     }
 
     /**
@@ -84,13 +84,13 @@ public final class JobStore {
      * restore.
      */
     Map<String, String> credentials(String id) {
-        return CREDENTIALS.in(texts).find(id).orElse(List.of()).stream()
+        return CREDENTIALS.in(stateStore).find(id).orElse(List.of()).stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     synchronized void removeCredentials(String id) throws ObjectStoreException {
-        if (CREDENTIALS.in(texts).contains(id)) {
-            CREDENTIALS.in(texts).delete(id);
+        if (CREDENTIALS.in(stateStore).contains(id)) {
+            CREDENTIALS.in(stateStore).delete(id);
         }
     }
 }

@@ -57,7 +57,7 @@ final class OrderedPool implements AutoCloseable {
         this.step = step;
     }
 
-    boolean hasRoom() {
+    boolean hasCapacity() {
         return weight < WINDOW && firstFailure.get() == Long.MAX_VALUE;
     }
 

@@ -33,7 +33,7 @@ import io.spillway.transfer.TransferRequest;
 public record TransferJob(String id, TransferRequest request, Instant begun, JobState state, long rate,
         Progress progress, Optional<String> problem, Optional<Instant> ended) implements StoredJob<TransferJob> {
     /** The bytes per second that estimates assume until the job has measured its speed. */
-    public static final long ASSUMED_BYTES = 100_000_000;
+    public static final long ASSUMED_BYTES_PER_SECOND = 100_000_000;
     private static final long ASSUMED_FILES = 1000;
     private static final long ASSUMED_S3_OBJECTS = 200;
     private static final Duration MEASURED_AFTER = Duration.ofSeconds(5);
@@ -50,11 +50,11 @@ public record TransferJob(String id, TransferRequest request, Instant begun, Job
      * @param headroom bytes of the local disks that an import leaves to clients
      */
     public record Survey(List<Notice> notices, long free, long headroom) {
-        Survey leaving(long atLeast) {
+        Survey withMinHeadroom(long atLeast) {
             return new Survey(notices, free, Math.max(headroom, atLeast));
         }
 
-        Survey and(List<Notice> more) {
+        Survey withNotices(List<Notice> more) {
             return new Survey(Stream.concat(notices.stream(), more.stream()).toList(), free, headroom);
         }
     }
@@ -64,10 +64,10 @@ public record TransferJob(String id, TransferRequest request, Instant begun, Job
      *
      * @param cursor all items of the phase up to this name are done
      * @param copying the time spent copying, without pauses and waits
-     * @param underWay bytes copied for items after the cursor; not stored
+     * @param bytesInFlight bytes copied for items after the cursor; not stored
      */
     public record Progress(Phase phase, String cursor, Survey survey, Map<Phase, Tally> tallies, Duration copying,
-            long underWay) {
+            long bytesInFlight) {
         static final Progress NONE = new Progress(Phase.PLAN, "", new Survey(List.of(), 0, 0), Map.of(), Duration.ZERO,
                 0);
 
@@ -88,7 +88,7 @@ public record TransferJob(String id, TransferRequest request, Instant begun, Job
         }
 
         Progress with(Survey found) {
-            return new Progress(phase, cursor, found, tallies, copying, underWay);
+            return new Progress(phase, cursor, found, tallies, copying, bytesInFlight);
         }
     }
 
@@ -109,21 +109,21 @@ public record TransferJob(String id, TransferRequest request, Instant begun, Job
     }
 
     private double assumedSeconds(Amount amount) {
-        double unlimited = (double) amount.bytes() / ASSUMED_BYTES + (double) amount.objects() / assumedObjects();
+        double unlimited = (double) amount.bytes() / ASSUMED_BYTES_PER_SECOND + (double) amount.objects() / assumedObjects();
         return rate == 0 ? unlimited : Math.max(unlimited, (double) amount.bytes() / rate);
     }
 
     /** How long the rest of the copy takes, by the speed so far. */
     public Duration remaining() {
         double done = assumedSeconds(
-                progress.of(Phase.COPY).get(Count.COPIED).plus(new Amount(0, progress.underWay())));
+                progress.of(Phase.COPY).get(Count.COPIED).plus(new Amount(0, progress.bytesInFlight())));
         double left = progress.phase() == Phase.COMPARE ? 0 : Math.max(0, assumedSeconds(toCopy()) - done);
         boolean measured = done > 0 && progress.copying().compareTo(MEASURED_AFTER) > 0;
         return Duration.ofSeconds((long) Math.ceil(measured ? left * progress.copying().toSeconds() / done : left));
     }
 
     /** The phases whose findings count: the plan until the job starts, then the copy and the comparison. */
-    List<Phase> reported() {
+    List<Phase> reportedPhases() {
         return state == JobState.READY || progress.phase() == Phase.PLAN
                 ? List.of(Phase.PLAN)
                 : List.of(Phase.COPY, Phase.COMPARE);
@@ -132,7 +132,7 @@ public record TransferJob(String id, TransferRequest request, Instant begun, Job
     /** How many findings there are of each kind. */
     public Map<Finding.Kind, Long> found() {
         Tally all = new Tally();
-        reported().forEach(phase -> all.addAll(progress.of(phase)));
+        reportedPhases().forEach(phase -> all.addAll(progress.of(phase)));
         return all.found();
     }
 
@@ -143,7 +143,7 @@ public record TransferJob(String id, TransferRequest request, Instant begun, Job
     }
 
     @Override
-    public TransferJob in(JobState next, Optional<String> why) {
+    public TransferJob withState(JobState next, Optional<String> why) {
         return new TransferJob(id, request, begun, next, rate, progress, why, ended);
     }
 
@@ -151,7 +151,7 @@ public record TransferJob(String id, TransferRequest request, Instant begun, Job
         return new TransferJob(id, request, begun, state, rate, progress, problem, Optional.of(now));
     }
 
-    TransferJob limited(long bytesPerSecond) {
+    TransferJob withRateLimit(long bytesPerSecond) {
         return new TransferJob(id, request, begun, state, bytesPerSecond, progress, problem, ended);
     }
 

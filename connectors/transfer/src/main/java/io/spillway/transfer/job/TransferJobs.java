@@ -29,7 +29,7 @@ import io.spillway.transfer.job.TransferJob.Progress;
 
 /** Imports and exports. A pause gives up the objects that are being copied; they begin again when the job is resumed. */
 public final class TransferJobs extends JobRunner<TransferJob> {
-    private static final int HISTORY = 20;
+    private static final int HISTORY_SIZE = 20;
     /** The limit applies separately to planning and copying jobs. More would only share the same disks. */
     private static final int MAX_RUNNING = 2;
     /** This limit includes hung jobs. Each may hold a quarter of the store's buffers, leaving a quarter for clients. */
@@ -48,7 +48,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     /** @param alarms raises the alarm of a subject, or clears it if there is no message */
     public TransferJobs(JobStore store, Transfers transfers, Host host, BiConsumer<String, Optional<String>> alarms,
             RandomGenerator random) {
-        super("transfer", RowLayout.TRANSFER.of(JobText::read, JobText::write), HISTORY, host);
+        super("transfer", RowLayout.TRANSFER.of(JobText::read, JobText::write), HISTORY_SIZE, host);
         this.store = store;
         this.transfers = transfers;
         this.alarms = alarms;
@@ -57,8 +57,8 @@ public final class TransferJobs extends JobRunner<TransferJob> {
 
     /** Returns the plan's findings until the job starts copying, then those of the copy and the comparison. */
     public List<Finding> findings(String id) throws JobRefusedException {
-        TransferJob job = stored(id);
-        return job.reported().stream().flatMap(phase -> store.findings(job, phase).stream()).toList();
+        TransferJob job = loadJob(id);
+        return job.reportedPhases().stream().flatMap(phase -> store.findings(job, phase).stream()).toList();
     }
 
     /** Returns the amount imported on this node since it started. */
@@ -82,11 +82,11 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         Optional<TransferJob> same = list().stream().filter(job -> job.state() == JobState.RUNNING
                 && job.request().equals(request) && store.credentials(job.id()).equals(credentials)).findAny();
         if (same.isPresent()) {
-            return rate == 0 ? same.get() : limit(same.get().id(), rate);
+            return rate == 0 ? same.get() : setRateLimit(same.get().id(), rate);
         }
         Instant now = transfers.clock().instant();
-        TransferJob job = add(new TransferJob(HexId.inOrderOfTime(now.toEpochMilli(), random), request, now,
-                JobState.PLANNING, rate, Progress.NONE, Optional.empty(), Optional.empty()), MAX_OPEN);
+        TransferJob job = add(new TransferJob(HexId.timeOrdered(now.toEpochMilli(), random), request, now,
+                JobState.PLANNING, rate, Progress.NONE, Optional.empty(), Optional.empty()), MAX_OPEN_JOBS);
         if (!credentials.isEmpty()) {
             store.saveCredentials(job.id(), credentials);
         }
@@ -95,23 +95,23 @@ public final class TransferJobs extends JobRunner<TransferJob> {
 
     /** Pausing and resuming may be repeated. Cancelling a failed job ends its alarm. */
     @Override
-    public Optional<JobState> outcome(TransferJob job, JobAction action) {
-        return job.state() == (action == JobAction.CANCEL ? JobState.FAILED : action.goal())
-                ? Optional.of(action.goal())
-                : super.outcome(job, action);
+    public Optional<JobState> stateAfter(TransferJob job, JobAction action) {
+        return job.state() == (action == JobAction.CANCEL ? JobState.FAILED : action.targetState())
+                ? Optional.of(action.targetState())
+                : super.stateAfter(job, action);
     }
 
     /** A job that is resumed replaces any other between the same two places. */
     @Override
     public synchronized TransferJob control(String id, JobAction action)
             throws JobRefusedException, ObjectStoreException {
-        TransferJob job = stored(id);
-        boolean resumes = action == JobAction.RESUME && outcome(job, action).isPresent();
+        TransferJob job = loadJob(id);
+        boolean resumes = action == JobAction.RESUME && stateAfter(job, action).isPresent();
         for (TransferJob other : list()) {
             if (resumes && !other.id().equals(id) && other.request().hasSameEnds(job.request())) {
                 alarm(other.id(), Optional.empty());
                 if (other.state() == JobState.RUNNING || other.state() == JobState.PAUSED) {
-                    var _ = update(other.id(), old -> old.in(JobState.CANCELLED, Optional.of("replaced by " + id)));
+                    var _ = update(other.id(), old -> old.withState(JobState.CANCELLED, Optional.of("replaced by " + id)));
                 }
             }
         }
@@ -123,7 +123,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
 
     /** Cancels a job, and forgets it if it has not started, so that dry runs do not fill the history. */
     public synchronized TransferJob withdraw(String id) throws JobRefusedException, ObjectStoreException {
-        boolean plan = stored(id).reported().contains(Phase.PLAN);
+        boolean plan = loadJob(id).reportedPhases().contains(Phase.PLAN);
         TransferJob cancelled = control(id, JobAction.CANCEL);
         if (plan) {
             remove(id);
@@ -132,11 +132,11 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     }
 
     /** Changes the rate limit, in bytes a second; 0 removes it. */
-    public synchronized TransferJob limit(String id, long rate) throws JobRefusedException, ObjectStoreException {
-        if (stored(id).state().isOver()) {
-            throw refusal(stored(id), "limited");
+    public synchronized TransferJob setRateLimit(String id, long rate) throws JobRefusedException, ObjectStoreException {
+        if (loadJob(id).state().isOver()) {
+            throw refusal(loadJob(id), "limited");
         }
-        return update(id, job -> job.limited(rate));
+        return update(id, job -> job.withRateLimit(rate));
     }
 
     @Override
@@ -157,12 +157,12 @@ public final class TransferJobs extends JobRunner<TransferJob> {
     }
 
     @Override
-    protected PeriodicTask.Work steps(JobRun<TransferJob> run) {
+    protected PeriodicTask.Work createStep(JobRun<TransferJob> run) {
         var transfer = new TransferRun(run, store, transfers, host().ticker(),
                 amount -> copied.merge(run.job().request().isExport(), amount, Amount::plus));
         return () -> {
-            while (!takesSlot(run)) {
-                run.waitFor("it is queued behind other transfers", false);
+            while (!tryAcquireSlot(run)) {
+                run.reportWait("it is queued behind other transfers", false);
                 run.throttle().sleep(SLOT_POLL);
             }
             try {
@@ -173,12 +173,12 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         };
     }
 
-    private synchronized boolean takesSlot(JobRun<TransferJob> run) {
-        return !idle.contains(run) || (admits(run.job()) && idle.remove(run));
+    private synchronized boolean tryAcquireSlot(JobRun<TransferJob> run) {
+        return !idle.contains(run) || (mayStart(run.job()) && idle.remove(run));
     }
 
     @Override
-    protected boolean retries(JobRun<TransferJob> run, Exception failure) {
+    protected boolean shouldRetry(JobRun<TransferJob> run, Exception failure) {
         // An operator is waiting for a plan, and wants to hear of a wrong endpoint at once.
         return (failure instanceof TransferException.Unreachable && run.state() != JobState.PLANNING)
                 || failure instanceof ObjectStoreException.Unavailable
@@ -189,32 +189,32 @@ public final class TransferJobs extends JobRunner<TransferJob> {
 
     /** A run in a hung folder cannot end, even when it is cancelled, so another may take its place. */
     @Override
-    protected boolean admits(TransferJob job) {
+    protected boolean mayStart(TransferJob job) {
         List<JobRun<TransferJob>> alike = runs().stream()
                 .filter(run -> run.state() == job.state() && !idle.contains(run)).toList();
-        return alike.stream().filter(run -> !run.throttle().isStopped() && hang(run).isEmpty()).count() < MAX_RUNNING
-                && alike.size() < (job.state() == JobState.PLANNING ? MAX_OPEN : MAX_COPYING);
+        return alike.stream().filter(run -> !run.throttle().isStopped() && detectHang(run).isEmpty()).count() < MAX_RUNNING
+                && alike.size() < (job.state() == JobState.PLANNING ? MAX_OPEN_JOBS : MAX_COPYING);
     }
 
-    private static Optional<String> hang(JobRun<TransferJob> run) {
+    private static Optional<String> detectHang(JobRun<TransferJob> run) {
         return switch (run.job().request().route()) {
-            case TransferRequest.Route.FromFolder from -> AllowedFolders.hang(from.folder());
-            case TransferRequest.Route.ToFolder to -> AllowedFolders.hang(to.folder());
+            case TransferRequest.Route.FromFolder from -> AllowedFolders.detectHang(from.folder());
+            case TransferRequest.Route.ToFolder to -> AllowedFolders.detectHang(to.folder());
             case TransferRequest.Route.FromS3 _ -> Optional.empty();
         };
     }
 
     @Override
     protected Optional<String> waitingFor(JobRun<TransferJob> run) {
-        return hang(run).or(run::waitingFor);
+        return detectHang(run).or(run::waitingFor);
     }
 
     @Override
-    protected void watch(JobRun<TransferJob> run) {
+    protected void monitorRun(JobRun<TransferJob> run) {
         TransferJob job = run.job();
-        run.throttle().limit(job.rate());
+        run.throttle().setRate(job.rate());
         if (!run.throttle().isStopped()) {
-            alarm(job.id(), hang(run).or(() -> run.waitingFor().filter(_ -> run.isStuck())));
+            alarm(job.id(), detectHang(run).or(() -> run.waitingFor().filter(_ -> run.isStuck())));
             return;
         }
         idle.retainAll(runs());
@@ -222,7 +222,7 @@ public final class TransferJobs extends JobRunner<TransferJob> {
         alarm(job.id(), job.problem().filter(_ -> job.state() == JobState.FAILED && run.state() == JobState.RUNNING)
                 .map(why -> "failed: " + why));
         if (job.progress().phase() == Phase.COPY) {
-            TransferRun.meter(job).expect(0);
+            TransferRun.meter(job).setRemainingBytes(0);
         }
     }
 

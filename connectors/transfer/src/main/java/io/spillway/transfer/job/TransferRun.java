@@ -37,11 +37,11 @@ import org.slf4j.LoggerFactory;
 /** Takes one import or export through its plan, or through its copy and comparison. */
 final class TransferRun {
     /** Bounds the work that a restart repeats, apart from files in flight. */
-    private static final Duration CHECKPOINT_EVERY = Duration.ofSeconds(2);
-    private static final Duration PUBLISH_EVERY = Duration.ofMillis(200);
+    private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration PUBLISH_INTERVAL = Duration.ofMillis(200);
     private static final Duration SPACE_POLL = Duration.ofSeconds(1);
     /** Every run is kept in its policy's history, which a waiting import must not flood. */
-    private static final Duration RUN_AGAIN = Duration.ofMinutes(10);
+    private static final Duration POLICY_RERUN_INTERVAL = Duration.ofMinutes(10);
     /** Moves take their time; only a wait without any released bytes deserves an alarm. */
     private static final Duration ALARM_AFTER = Duration.ofMinutes(5);
     /** While no object of the bucket moves, waiting does not help. A policy run plans its first moves sooner. */
@@ -80,7 +80,7 @@ final class TransferRun {
     /** @param idle called when the attempt stops copying to wait for space */
     void attempt(Runnable idle) throws TransferException, ObjectStoreException, InterruptedException {
         // A job that was planned on nearly full disks leaves clients more as space is freed.
-        progress = progress.with(progress.survey().leaving(FreeSpace.headroom(transfers.tiering().capacity())));
+        progress = progress.with(progress.survey().withMinHeadroom(FreeSpace.headroom(transfers.tiering().capacity())));
         FreeSpace space = new FreeSpace(transfers.tiering(), progress.survey().headroom());
         try (Transfer transfer = transfers.open(job, store.credentials(job.id()), space, throttle)) {
             advance(transfer);
@@ -89,7 +89,7 @@ final class TransferRun {
             awaitSpace(space, e.bytes());
         } catch (ObjectStoreException.InsufficientStorage e) {
             // One volume, or the directory's disk, can be full while the sum of the volumes is not.
-            new SpaceRequest().make();
+            new SpaceRequest().requestSpace();
             throw e;
         }
     }
@@ -101,27 +101,27 @@ final class TransferRun {
             }
             boolean seesAll = progress.cursor().isEmpty();
             progress = progress.with(transfers.survey(transfer));
-            pass(transfer, Item::plan);
+            runPhase(transfer, Item::plan);
             if (seesAll) {
-                progress = progress.with(progress.survey().and(excludes.unmatched()).and(transfer.planned()));
+                progress = progress.with(progress.survey().withNotices(excludes.unmatched()).withNotices(transfer.planNotices()));
             }
-            progress = progress.with(progress.survey().and(transfer.announce(progress.of(Phase.PLAN))));
-            run.checkpoint(now -> now.with(progress.begin(Phase.COPY)).in(JobState.READY));
+            progress = progress.with(progress.survey().withNotices(transfer.describePlan(progress.of(Phase.PLAN))));
+            run.checkpoint(now -> now.with(progress.begin(Phase.COPY)).withState(JobState.READY));
             return;
         }
         if (progress.phase() == Phase.COPY) {
             transfer.prepare();
-            meter(job).expect(job.toCopy().bytes() - progress.of(Phase.COPY).get(Tally.Count.COPIED).bytes());
-            pass(transfer, this::copy);
+            meter(job).setRemainingBytes(job.toCopy().bytes() - progress.of(Phase.COPY).get(Tally.Count.COPIED).bytes());
+            runPhase(transfer, this::copy);
             earlyRuns.finish(progress.of(Phase.COPY));
-            meter(job).expect(0);
+            meter(job).setRemainingBytes(0);
             progress = progress.begin(Phase.COMPARE);
             checkpoint();
         }
         compareAndBackUp(transfer);
         Tally compared = new Tally().addAll(progress.of(Phase.COMPARE));
-        transfer.conclude(compared);
-        run.checkpoint(now -> now.with(progress.at(progress.cursor(), compared, Duration.ZERO, 0)).in(JobState.DONE));
+        transfer.finishComparison(compared);
+        run.checkpoint(now -> now.with(progress.at(progress.cursor(), compared, Duration.ZERO, 0)).withState(JobState.DONE));
         LOG.info("transfer {} from {} to {} is {}", job.id(), job.request().source(), job.request().destination(),
                 run.job().state().label());
     }
@@ -135,7 +135,7 @@ final class TransferRun {
                         transfers.tiering().directTargets().backUp(job.request().bucket(), target);
                         return target;
                     })).toList();
-            pass(transfer, Item::compare);
+            runPhase(transfer, Item::compare);
             for (Future<String> backup : backups) {
                 LOG.info("transfer {} has backed up its bucket to target {}", job.id(), backup.get());
             }
@@ -146,9 +146,9 @@ final class TransferRun {
 
     private void runEarly(String policy) {
         try {
-            transfers.tiering().governing(job.request().account(), job.request().bucket()).stream()
-                    .filter(version -> version.policy().name().equals(policy) && EarlyRuns.suits(version.policy()))
-                    .filter(transfers.tiering()::isScheduled).forEach(transfers.tiering()::run);
+            transfers.tiering().governingPolicies(job.request().account(), job.request().bucket()).stream()
+                    .filter(version -> version.policy().name().equals(policy) && EarlyRuns.canRunEarly(version.policy()))
+                    .filter(transfers.tiering()::isScheduled).forEach(transfers.tiering()::requestRun);
         } catch (ObjectStoreException e) {
             LOG.warn("transfer {} leaves its objects to the next run of policy {}: {}", job.id(), policy,
                     e.getMessage());
@@ -157,10 +157,10 @@ final class TransferRun {
 
     /** Copies an item. Its time is attributed to the external side, except while the bucket is read or written. */
     private void copy(Item item, Tally tally) throws TransferException, ObjectStoreException {
-        try (var _ = meter(job).begin(Work.Point.COPY); var _ = Work.waitFor(job.request().outside())) {
+        try (var _ = meter(job).begin(Work.Point.COPY); var _ = Work.waitFor(job.request().externalWait())) {
             item.copy(tally);
             Tally.Amount copied = tally.get(Tally.Count.COPIED);
-            Work.arrived(copied.objects(), copied.bytes());
+            Work.recordCompleted(copied.objects(), copied.bytes());
         }
     }
 
@@ -171,7 +171,7 @@ final class TransferRun {
     }
 
     /** Processes the current phase's items from the cursor to the end. */
-    private void pass(Transfer transfer, OrderedPool.Step step)
+    private void runPhase(Transfer transfer, OrderedPool.Step step)
             throws TransferException, ObjectStoreException, InterruptedException {
         Transfer.Items items = progress.phase() == Phase.COPY
                 ? transfer.itemsToCopy(progress.cursor(), excludes, progress.of(Phase.PLAN))
@@ -179,17 +179,17 @@ final class TransferRun {
         Pass pass = new Pass();
         try (OrderedPool pool = new OrderedPool(transfers.threads(transfer), transfers.sizer(transfer, items),
                 (item, tally) -> {
-                    throttle.check();
+                    throttle.throwIfStopped();
                     step.apply(item, tally);
                 })) {
             boolean more = true;
             while (more || !pool.isEmpty()) {
-                if (more && pool.hasRoom()) {
+                if (more && pool.hasCapacity()) {
                     Optional<Item> next = items.next();
                     next.ifPresent(pool::submit);
                     more = next.isPresent();
                 }
-                Optional<OrderedPool.Result> done = pool.poll(more && pool.hasRoom() ? Duration.ZERO : PUBLISH_EVERY);
+                Optional<OrderedPool.Result> done = pool.poll(more && pool.hasCapacity() ? Duration.ZERO : PUBLISH_INTERVAL);
                 while (done.isPresent()) {
                     pass.add(done.get());
                     done = pool.poll(Duration.ZERO);
@@ -208,7 +208,7 @@ final class TransferRun {
         private String cursor = progress.cursor();
         private long published = ticker.nanos();
         private long saved = ticker.nanos();
-        private long passed = throttle.passed();
+        private long passed = throttle.bytesTransferred();
         /** The part of the throttle's bytes that finished items account for. */
         private long counted = passed;
 
@@ -237,10 +237,10 @@ final class TransferRun {
 
         void tick() throws ObjectStoreException {
             long now = ticker.nanos();
-            if (now - published >= PUBLISH_EVERY.toNanos()) {
+            if (now - published >= PUBLISH_INTERVAL.toNanos()) {
                 publish();
             }
-            if (now - saved >= CHECKPOINT_EVERY.toNanos()) {
+            if (now - saved >= CHECKPOINT_INTERVAL.toNanos()) {
                 publish();
                 checkpoint();
                 saved = now;
@@ -250,18 +250,18 @@ final class TransferRun {
         /** A file that is read twice passes the throttle twice, but progress must not exceed the plan. */
         private long bytesInFlight() {
             long left = progress.of(Phase.PLAN).get(Tally.Count.TOTAL).bytes() - tally.get(Tally.Count.TOTAL).bytes();
-            return Math.max(0, Math.min(left, throttle.passed() - counted));
+            return Math.max(0, Math.min(left, throttle.bytesTransferred() - counted));
         }
 
         void publish() {
             long now = ticker.nanos();
             boolean advanced = !cursor.equals(progress.cursor());
-            if (advanced || throttle.passed() != passed) {
-                run.continues(advanced);
+            if (advanced || throttle.bytesTransferred() != passed) {
+                run.clearWait(advanced);
             }
             progress = progress.at(cursor, tally, Duration.ofNanos(now - published),
                     progress.phase() == Phase.COPY ? bytesInFlight() : 0);
-            passed = throttle.passed();
+            passed = throttle.bytesTransferred();
             published = now;
             run.report(shown -> shown.with(progress));
         }
@@ -279,19 +279,19 @@ final class TransferRun {
     /** Waits for tiering to free enough space for the next object. */
     private void awaitSpace(FreeSpace space, long bytes) throws ObjectStoreException, InterruptedException {
         SpaceRequest request = new SpaceRequest();
-        long mostFree = transfers.tiering().capacity().free();
+        long maxFree = transfers.tiering().capacity().free();
         long gained = ticker.nanos();
         long moving = gained;
         while (!space.fits(bytes)) {
             long begun = ticker.nanos();
-            String reason = request.make();
+            String reason = request.requestSpace();
             long free = transfers.tiering().capacity().free();
-            if (free > mostFree) {
-                mostFree = free;
+            if (free > maxFree) {
+                maxFree = free;
                 gained = begun;
             }
             moving = transfers.tiering().hasOpenMoves(job.request().bucket()) ? begun : Math.max(moving, gained);
-            run.waitFor(reason, request.lacksPolicy() || begun - moving > IDLE_ALARM_AFTER.toNanos()
+            run.reportWait(reason, request.lacksPolicy() || begun - moving > IDLE_ALARM_AFTER.toNanos()
                     || begun - gained > ALARM_AFTER.toNanos());
             throttle.sleep(SPACE_POLL.plusNanos(ticker.nanos() - begun));
         }
@@ -308,11 +308,11 @@ final class TransferRun {
         }
 
         /** Returns what the job is waiting for. */
-        String make() throws ObjectStoreException, InterruptedException {
+        String requestSpace() throws ObjectStoreException, InterruptedException {
             TransferRequest request = job.request();
-            List<PolicyVersion> policies = transfers.tiering().governing(request.account(), request.bucket());
-            if (!policies.equals(asked) || refusal.isPresent() || ticker.nanos() - askedAt > RUN_AGAIN.toNanos()) {
-                refusal = policies.stream().map(transfers.tiering()::run).toList().stream().flatMap(Optional::stream)
+            List<PolicyVersion> policies = transfers.tiering().governingPolicies(request.account(), request.bucket());
+            if (!policies.equals(asked) || refusal.isPresent() || ticker.nanos() - askedAt > POLICY_RERUN_INTERVAL.toNanos()) {
+                refusal = policies.stream().map(transfers.tiering()::requestRun).toList().stream().flatMap(Optional::stream)
                         .findFirst();
                 asked = policies;
                 askedAt = ticker.nanos();

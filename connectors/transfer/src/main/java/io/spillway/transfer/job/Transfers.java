@@ -48,7 +48,7 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
         Bucket bucket = new Bucket(store, reads, request, tiering.losses());
         BucketWriter writer = new BucketWriter(store, imports, request, job.id(), job.begun(), space, throttle,
                 threads);
-        Forecast forecast = new Forecast(tiering.governing(request.account(), request.bucket()), clock,
+        Forecast forecast = new Forecast(tiering.governingPolicies(request.account(), request.bucket()), clock,
                 new ImportLocks(request, bucket.defaultRetention(), clock));
         return switch (request.route()) {
             case Route.FromFolder(Folder folder) ->
@@ -68,7 +68,7 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
     /** The lanes of an S3 source limit its workers instead. */
     Optional<PoolSizer> sizer(Transfer transfer, Transfer.Items items) {
         // A pack alternates seconds of work with seconds on the line, which is too slow a rhythm for a tight pool.
-        int runnable = Hardware.here().cores() * (items instanceof PacksAhead ? 3 : 1);
+        int runnable = Hardware.detect().cores() * (items instanceof PacksAhead ? 3 : 1);
         return transfer instanceof S3Import
                 ? Optional.empty()
                 : Optional.of(new PoolSizer(runnable, threads));
@@ -80,7 +80,7 @@ public record Transfers(ObjectStore store, ObjectImports imports, BatchReads rea
         }
         Tiering.Capacity capacity = tiering.capacity();
         long headroom = FreeSpace.headroom(capacity);
-        return new Survey(transfer.check(), capacity.free() - headroom, headroom).and(hasLevel25()
+        return new Survey(transfer.check(), capacity.free() - headroom, headroom).withNotices(hasLevel25()
                 ? List.of()
                 : List.of(new Transfer.Notice(
                         "ACLs, extended attributes, hard links, source encryption and what the source withholds"

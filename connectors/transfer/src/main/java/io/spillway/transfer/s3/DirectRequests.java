@@ -97,7 +97,7 @@ final class DirectRequests implements ExecutionInterceptor {
 
     Optional<SourceHeaders> head(SourceVersion version, Map<String, String> query) {
         return send(SdkHttpMethod.HEAD, version, query, Map.of())
-                .map(answer -> new SourceHeaders(answer.httpResponse()));
+                .map(reply -> new SourceHeaders(reply.httpResponse()));
     }
 
     /** A GET on the condition of the version's ETag, with one more header. */
@@ -106,14 +106,14 @@ final class DirectRequests implements ExecutionInterceptor {
             return Optional.empty();
         }
         return send(SdkHttpMethod.GET, version, Map.of(), Map.of(header, value, "if-match", '"' + version.etag() + '"'))
-                .map(answer -> {
-                    SdkHttpResponse head = answer.httpResponse();
+                .map(reply -> {
+                    SdkHttpResponse head = reply.httpResponse();
                     GetObjectResponse.Builder response = GetObjectResponse.builder();
                     head.firstMatchingHeader("ETag").ifPresent(response::eTag);
                     head.firstMatchingHeader("Content-Range").ifPresent(response::contentRange);
                     response.sdkHttpResponse(head);
                     return new ResponseInputStream<>(response.build(),
-                            answer.responseBody().orElseGet(AbortableInputStream::createEmpty), Duration.ZERO);
+                            reply.responseBody().orElseGet(AbortableInputStream::createEmpty), Duration.ZERO);
                 });
     }
 
@@ -181,15 +181,15 @@ final class DirectRequests implements ExecutionInterceptor {
                 known.signature.sign(method.name(), path, String.join("&", canonical), headers));
         headers.forEach(request::putHeader);
         try {
-            HttpExecuteResponse answer = http
+            HttpExecuteResponse reply = http
                     .prepareRequest(HttpExecuteRequest.builder().request(request.build()).build())
                     .call();
-            int status = answer.httpResponse().statusCode();
+            int status = reply.httpResponse().statusCode();
             if (status == 200 || status == 206) {
-                return Optional.of(answer);
+                return Optional.of(reply);
             }
             Lane.answered(status);
-            answer.responseBody().ifPresent(AbortableInputStream::abort);
+            reply.responseBody().ifPresent(AbortableInputStream::abort);
             if (status != 404 && status != 412 && status != 429 && status != 503) {
                 // This failure may be permanent, so only the SDK is used until the next listing.
                 route = null;

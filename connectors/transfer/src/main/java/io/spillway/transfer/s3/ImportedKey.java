@@ -42,7 +42,7 @@ import io.spillway.transfer.s3.S3Failures.ObjectFailure;
  * One key of an S3 source. If a version cannot be copied, the later ones are not copied either: it could never be put in its place
  * afterwards.
  */
-record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, TransferRequest request, S3Source source,
+record ImportedKey(String name, ObjectKey key, SourceKeys.ListedKey listed, TransferRequest request, S3Source source,
         SourceOmissions omissions,
         Bucket bucket, BucketWriter writer, Forecast forecast, Throttle throttle) implements Transfer.Item {
     /** S3 refuses requests from a clock that differs by more. */
@@ -64,13 +64,13 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
         return new VersionMatch(versions(), entries, lost);
     }
 
-    private boolean isKept(VersionMatch match) {
+    private boolean shouldKeepExisting(VersionMatch match) {
         return match.isNewerInBucket() && !request.has(Option.OVERWRITE);
     }
 
     /** The index of the first version to copy. To overwrite what a client wrote, the source's latest version comes once more. */
-    private int first(VersionMatch match) throws TransferException, ObjectStoreException {
-        if (isKept(match)) {
+    private int firstVersionToCopy(VersionMatch match) throws TransferException, ObjectStoreException {
+        if (shouldKeepExisting(match)) {
             return versions().size();
         }
         return match.isNewerInBucket() || (request.has(Option.OVERWRITE) && hasOtherHeaders(match))
@@ -112,10 +112,10 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
         }
     }
 
-    private void describe(VersionMatch match, Tally tally) {
+    private void reportFindings(VersionMatch match, Tally tally) {
         listed.omission().ifPresent(detail -> tally
                 .report(detail.isEmpty() || name.endsWith("/") ? Kind.UNLISTED : Kind.WITHHELD, name, detail));
-        if (isKept(match)) {
+        if (shouldKeepExisting(match)) {
             tally.report(Kind.NEWER, name, "the bucket's latest version is not the source's");
         }
     }
@@ -124,12 +124,12 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
     public void plan(Tally tally) throws TransferException, ObjectStoreException {
         count(tally);
         VersionMatch match = match();
-        describe(match, tally);
-        int first = first(match);
-        if (forecast.matters() && first < versions().size() && match.latest().isPresent()) {
+        reportFindings(match, tally);
+        int first = firstVersionToCopy(match);
+        if (forecast.hasPolicies() && first < versions().size() && match.latest().isPresent()) {
             Optional<ObjectStat> current = stat(match.latest().get());
             if (current.isPresent()) {
-                bucket.displaced(current.get(), versions().get(first).modified(), forecast.clock().instant())
+                bucket.factsWhenNoncurrent(current.get(), versions().get(first).modified(), forecast.clock().instant())
                         .filter(forecast::expires).ifPresent(facts -> forecast.count(facts, tally));
             }
         }
@@ -156,7 +156,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
             throws TransferException, ObjectStoreException, ObjectFailure {
         SourceVersion version = versions().get(index);
         boolean archived = copied && ObjectStat.isArchive(version.storageClass());
-        boolean judged = copied && forecast.matters();
+        boolean judged = copied && forecast.hasPolicies();
         if (!archived && (!judged || forecast.needsOnlyListing()) && !forecast.locks().hasDefault()
                 && !omissions.inspectsNext()) {
             if (judged) {
@@ -174,7 +174,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
             forecast.locks().planNew(lock, version.modified());
         } else {
             copyOf(index, match)
-                    .ifPresent(copy -> forecast.locks().missing(lock, copy.lock()).forEach(forecast.locks()::plan));
+                    .ifPresent(copy -> forecast.locks().requiredChanges(lock, copy.lock()).forEach(forecast.locks()::plan));
         }
         if (judged) {
             forecast.count(facts(index, () -> headers), tally);
@@ -187,8 +187,8 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
                 .filter(version.modified()::isBefore);
     }
 
-    private Facts facts(int index, SourceLine.Request<SourceHeaders> head) throws TransferException, ObjectFailure {
-        throttle.check();
+    private Facts facts(int index, SourceRequestLimiter.Request<SourceHeaders> head) throws TransferException, ObjectFailure {
+        throttle.throwIfStopped();
         SourceVersion version = versions().get(index);
         if (version.marker()) {
             return listedFacts(index, Map.of());
@@ -211,20 +211,20 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
     public void copy(Tally tally) throws TransferException, ObjectStoreException {
         count(tally);
         VersionMatch match = match();
-        describe(match, tally);
-        int first = first(match);
+        reportFindings(match, tally);
+        int first = firstVersionToCopy(match);
         WriteCondition condition = match.latest().orElse(null) instanceof Version latest
                 ? new WriteCondition.IfMatch(latest.stat().etag())
                 : WriteCondition.IF_ABSENT;
         for (int i = 0; i < versions().size(); i++) {
-            throttle.check();
+            throttle.throwIfStopped();
             SourceVersion version = versions().get(i);
             try {
                 if (i >= first) {
                     condition = append(version, condition, tally);
                     tally.add(Count.COPIED, version.size());
                 } else if (match.copy(i).isPresent()) {
-                    update(version, match.copy(i).get(), tally);
+                    syncTagsAndLock(version, match.copy(i).get(), tally);
                 }
             } catch (ObjectFailure e) {
                 boolean stops = i >= first && e.kind() != Kind.VANISHED;
@@ -253,16 +253,16 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
         List<Long> parts = source.partSizes(version);
         SourceHistory history = new SourceHistory(version.modified(), Optional.of(version.storedEtag()), parts);
         try (BucketWriter.Write write = writer.begin(version.size())) {
-            Optional<SourceLine.Request<Tags>> asked = source.countsTags()
+            Optional<SourceRequestLimiter.Request<Tags>> asked = source.countsTags()
                     ? Optional.empty()
-                    : Optional.of(source.line().overlap(() -> source.tags(version).orElse(Tags.NONE)));
+                    : Optional.of(source.limiter().sendInBackground(() -> source.tags(version).orElse(Tags.NONE)));
             try (SourceBody body = new SourceBody(source, version, parts, request.options())) {
                 SourceHeaders headers = body.headers();
                 Tags tags = asked.isPresent() ? asked.get().send() : source.tags(version, headers);
                 PutRequest put = new PutRequest(writer.name(), key, headers.attributes(), tags,
                         body.algorithms(), Optional.empty(), condition,
                         forecast.locks().of(headers.lock(), version.modified()));
-                ObjectStat written = write.put(put, history.readAt(lastRead(version, headers)), body);
+                ObjectStat written = write.put(put, history.withLastRead(lastRead(version, headers)), body);
                 if (!body.isVerified()) {
                     tally.report(Kind.UNVERIFIED, name, version + ": " + body.evidence());
                 }
@@ -300,10 +300,10 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
     }
 
     /** Tags and locks change without a new version, so a later run looks at them again. */
-    private void update(SourceVersion version, Entry copy, Tally tally)
+    private void syncTagsAndLock(SourceVersion version, Entry copy, Tally tally)
             throws TransferException, ObjectStoreException, ObjectFailure {
         Optional<ObjectStat> found = stat(copy);
-        boolean changed = found.filter(writer::wrote).isPresent();
+        boolean changed = found.filter(writer::isWrittenByThisJob).isPresent();
         if (found.isPresent()) {
             ObjectStat stat = found.get();
             // The findings of a copy that this job made after its last checkpoint are lost.
@@ -317,8 +317,8 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
                     writer.tag(stat.ref(), tags);
                     changed = true;
                 }
-                for (Change change : bucket.locks()
-                        ? forecast.locks().missing(source.head(version).lock(), stat.lock())
+                for (Change change : bucket.hasObjectLock()
+                        ? forecast.locks().requiredChanges(source.head(version).lock(), stat.lock())
                         : List.<Change>of()) {
                     writer.lock(stat.ref(), change);
                     changed = true;
@@ -352,7 +352,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
             tally.add(Count.SHARED, current.stat().size());
         }
         for (int i = 0; i < versions().size(); i++) {
-            throttle.check();
+            throttle.throwIfStopped();
             SourceVersion version = versions().get(i);
             try {
                 tally.add(compare(i, match, tally), version.size());
@@ -368,7 +368,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
             throws TransferException, ObjectStoreException, ObjectFailure {
         SourceVersion version = versions().get(index);
         if (match.copy(index).isEmpty()) {
-            if (forecast.matters() && forecast.surelyExpires(facts(index, () -> source.head(version)))) {
+            if (forecast.hasPolicies() && forecast.surelyExpires(facts(index, () -> source.head(version)))) {
                 return Count.EXPIRED;
             }
             tally.report(Kind.MISSING, name,
@@ -391,7 +391,7 @@ record ImportedKey(String name, ObjectKey key, SourceKeys.Listed listed, Transfe
             if (!tagsFor(tags, copy.get()).equals(copy.get().tags())) {
                 differences.add("tags");
             }
-            if (!forecast.locks().missing(headers.lock(), copy.get().lock()).isEmpty()) {
+            if (!forecast.locks().requiredChanges(headers.lock(), copy.get().lock()).isEmpty()) {
                 differences.add("object lock");
             }
         }

@@ -16,14 +16,14 @@ import software.amazon.awssdk.core.exception.SdkException;
  */
 final class ObjectRetries {
     /** How often a request for one object is made, each time with the SDK's retries, while the source serves others. */
-    private static final int ROUNDS = 3;
-    private static final Duration ROUND_PAUSE = Duration.ofMillis(500);
+    private static final int MAX_ATTEMPTS = 3;
+    private static final Duration RETRY_BACKOFF = Duration.ofMillis(500);
     /** If this many objects from across a listing page all fail, the source is down. */
-    private static final int WITNESSES = 4;
+    private static final int PROBE_OBJECTS = 4;
 
     private final S3Source source;
     /** The version that was last downloaded. */
-    private volatile Optional<SourceVersion> witness = Optional.empty();
+    private volatile Optional<SourceVersion> lastDownloaded = Optional.empty();
 
     ObjectRetries(S3Source source) {
         this.source = source;
@@ -39,40 +39,40 @@ final class ObjectRetries {
                     throw e;
                 }
                 requireService();
-                if (round == ROUNDS) {
+                if (round == MAX_ATTEMPTS) {
                     throw e;
                 }
-                source.throttle().sleep(ROUND_PAUSE.multipliedBy(round));
+                source.throttle().sleep(RETRY_BACKOFF.multipliedBy(round));
             }
         }
     }
 
-    void downloaded(SourceVersion version) {
+    void recordDownload(SourceVersion version) {
         if (version.size() > 0) {
-            witness = Optional.of(version);
+            lastDownloaded = Optional.of(version);
         }
     }
 
     /** Throws if the source cannot list, or serves none of several objects. */
     private void requireService() throws TransferException {
-        if (witness.filter(version -> probe(version).isEmpty()).isPresent()) {
+        if (lastDownloaded.filter(version -> probe(version).isEmpty()).isPresent()) {
             return;
         }
         List<SourceVersion> page = new ArrayList<>();
         var listing = new VersionPages(source, List.of(Api.OBJECTS_V2, Api.VERSIONS, Api.OBJECTS_V1),
-                source.where().prefix(), "", VersionPages.FULL_PAGE);
+                source.location().prefix(), "", VersionPages.FULL_PAGE);
         while (page.size() < VersionPages.FULL_PAGE && listing.peek().isPresent()) {
             page.add(listing.take());
         }
         page.removeIf(version -> version.size() == 0);
-        for (int i = 0; i < WITNESSES && page.size() >= WITNESSES; i++) {
-            SourceVersion other = page.get(i * (page.size() - 1) / (WITNESSES - 1));
+        for (int i = 0; i < PROBE_OBJECTS && page.size() >= PROBE_OBJECTS; i++) {
+            SourceVersion other = page.get(i * (page.size() - 1) / (PROBE_OBJECTS - 1));
             Optional<SdkException> failure = probe(other);
             if (failure.isEmpty()) {
-                downloaded(other);
+                recordDownload(other);
                 return;
             }
-            if (i == WITNESSES - 1) {
+            if (i == PROBE_OBJECTS - 1) {
                 throw source.failure(failure.get(), "s3:GetObject");
             }
         }

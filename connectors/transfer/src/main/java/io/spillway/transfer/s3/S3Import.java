@@ -24,7 +24,7 @@ import io.spillway.transfer.s3.S3Failures.ObjectFailure;
 /** Copies a bucket of another S3 service with all its versions. One item is one key, since its versions must arrive in order. */
 public final class S3Import implements Transfer {
     /** The worker count is only an upper bound, since workers wait for the source's lanes. */
-    public static final int WORKERS = SourceLine.MAX_REQUESTS;
+    public static final int WORKERS = SourceRequestLimiter.MAX_REQUESTS;
     /** The versions of a key are listed newest first and copied oldest first, so all are in memory: about 15 MB at this limit. */
     static final int MAX_VERSIONS = 50_000;
 
@@ -90,7 +90,7 @@ public final class S3Import implements Transfer {
             notices.add(new Notice("The source keeps versions, so versioning is enabled on bucket " + request.bucket()
                     + ".", false));
         }
-        if (locks && !(exists && bucket.locks())) {
+        if (locks && !(exists && bucket.hasObjectLock())) {
             notices.add(new Notice("The source locks objects, so object lock is enabled on bucket " + request.bucket()
                     + ". That cannot be undone.", exists));
         }
@@ -105,8 +105,8 @@ public final class S3Import implements Transfer {
 
     /** A bucket that is copied into a folder of itself would list its own copies without end. */
     private void requireNotItself(SourceVersion sample) throws TransferException, ObjectStoreException {
-        String prefix = source.where().prefix();
-        if (source.where().bucket().equals(request.bucket().value()) && request.prefix().startsWith(prefix)
+        String prefix = source.location().prefix();
+        if (source.location().bucket().equals(request.bucket().value()) && request.prefix().startsWith(prefix)
                 && !request.prefix().equals(prefix)
                 && new VersionMatch(List.of(sample), bucket.versions(new ObjectKey(sample.key()), MAX_VERSIONS),
                         Set.of()).next() > 0) {
@@ -122,7 +122,7 @@ public final class S3Import implements Transfer {
         if (versioned && bucket.versioning() != Versioning.ENABLED) {
             writer.enableVersioning();
         }
-        if (profile.locks() && !bucket.locks()) {
+        if (profile.locks() && !bucket.hasObjectLock()) {
             writer.enableLocks();
         }
     }
@@ -133,11 +133,11 @@ public final class S3Import implements Transfer {
 
     @Override
     public Items items(String after, Excludes excludes) {
-        String prefix = source.where().prefix();
+        String prefix = source.location().prefix();
         SourceKeys keys = keys(after);
         return () -> {
-            for (Optional<SourceKeys.Listed> next = keys.next(); next.isPresent(); next = keys.next()) {
-                throttle.check();
+            for (Optional<SourceKeys.ListedKey> next = keys.next(); next.isPresent(); next = keys.next()) {
+                throttle.throwIfStopped();
                 String key = next.get().versions().getFirst().key();
                 // The key that is the prefix itself only stands for the folder.
                 String name = key.startsWith(prefix) ? key.substring(prefix.length()) : "";
@@ -149,7 +149,7 @@ public final class S3Import implements Transfer {
         };
     }
 
-    private Item item(String name, SourceKeys.Listed listed) {
+    private Item item(String name, SourceKeys.ListedKey listed) {
         List<SourceVersion> versions = listed.versions();
         Optional<ObjectKey> key = bucket.key(name);
         if (key.isEmpty()) {
@@ -159,7 +159,7 @@ public final class S3Import implements Transfer {
         if (versions.size() > MAX_VERSIONS) {
             return new Skipped(name, Kind.TOO_LARGE, "it has more than " + MAX_VERSIONS + " versions", listed.cursor());
         }
-        return versions.stream().flatMap(version -> writer.tooLarge(version.size()).stream()).findFirst()
+        return versions.stream().flatMap(version -> writer.tooLargeReason(version.size()).stream()).findFirst()
                 .<Item>map(why -> new Skipped(name, Kind.TOO_LARGE, why, listed.cursor()))
                 .orElseGet(() -> new ImportedKey(name, key.get(), listed, request, source, omissions, bucket, writer,
                         forecast,
@@ -167,7 +167,7 @@ public final class S3Import implements Transfer {
     }
 
     @Override
-    public List<Notice> planned() {
+    public List<Notice> planNotices() {
         return Stream.concat(forecast.notices().stream(), omissions.notices().stream()).toList();
     }
 
@@ -177,7 +177,7 @@ public final class S3Import implements Transfer {
     }
 
     @Override
-    public void conclude(Tally compared) throws ObjectStoreException {
+    public void finishComparison(Tally compared) throws ObjectStoreException {
         bucket.countExtra(compared);
     }
 

@@ -65,18 +65,18 @@ public final class S3Source implements AutoCloseable {
     public static final Map<String, String> ANONYMOUS = Map.of("anonymous", "true");
 
     /** The connection pool covers two full lanes, the ranges that readers wait for, and the listing. */
-    private static final int CONNECTIONS = 2 * SourceLine.MAX_REQUESTS + 16;
-    private static final Duration CONNECT = Duration.ofSeconds(10);
-    private static final Duration SILENCE = Duration.ofSeconds(60);
+    private static final int MAX_CONNECTIONS = 2 * SourceRequestLimiter.MAX_REQUESTS + 16;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
     private static final int MAX_PARTS = 10_000;
 
-    private final FromS3 where;
+    private final FromS3 location;
     private final S3Client client;
     private final SdkHttpClient connections;
     private final DirectRequests direct;
-    private final SourceLine line;
+    private final SourceRequestLimiter limiter;
     /** Bounds the threads of {@link #partSizes}, over all objects. */
-    private final Semaphore partRequests = new Semaphore(SourceLine.MAX_REQUESTS, true);
+    private final Semaphore partRequests = new Semaphore(SourceRequestLimiter.MAX_REQUESTS, true);
     private final Throttle throttle;
     private final boolean anonymous;
     private volatile boolean ignoresRanges;
@@ -86,9 +86,9 @@ public final class S3Source implements AutoCloseable {
     private final ObjectRetries retries = new ObjectRetries(this);
 
     /** The client ignores the profile files of the appliance's user: the request alone says what is read. */
-    public S3Source(FromS3 where, Map<String, String> credentials, Throttle throttle)
+    public S3Source(FromS3 location, Map<String, String> credentials, Throttle throttle)
             throws TransferException.Refused {
-        this.where = where;
+        this.location = location;
         this.throttle = throttle;
         anonymous = credentials.equals(ANONYMOUS);
         String accessKey = credentials.getOrDefault(ACCESS_KEY, "");
@@ -98,19 +98,19 @@ public final class S3Source implements AutoCloseable {
             throw new TransferException.Refused("the import lacks " + (accessKey.isBlank() ? ACCESS_KEY : SECRET_KEY)
                     + "; repeat it with --credentials FILE, or with no credentials for a public bucket");
         }
-        Apache5HttpClient.Builder http = Apache5HttpClient.builder().maxConnections(CONNECTIONS)
-                .connectionTimeout(CONNECT).socketTimeout(SILENCE);
-        if (where.authorities().isPresent()) {
-            TrustManager[] trusted = trust(where.authorities().get());
+        Apache5HttpClient.Builder http = Apache5HttpClient.builder().maxConnections(MAX_CONNECTIONS)
+                .connectionTimeout(CONNECT_TIMEOUT).socketTimeout(READ_TIMEOUT);
+        if (location.authorities().isPresent()) {
+            TrustManager[] trusted = trust(location.authorities().get());
             http.tlsTrustManagersProvider(() -> trusted);
         } else if (Network.DEFAULT.addsAuthorities()) {
             http.tlsTrustManagersProvider(Network.DEFAULT::trustManagers);
         }
-        proxy(where.endpoint().orElseGet(() -> URI.create("https://s3.amazonaws.com")))
+        proxy(location.endpoint().orElseGet(() -> URI.create("https://s3.amazonaws.com")))
                 .ifPresent(http::proxyConfiguration);
         connections = http.build();
         direct = new DirectRequests(connections, accessKey, secretKey, token);
-        S3ClientBuilder builder = S3Client.builder().region(Region.of(where.region())).httpClient(connections)
+        S3ClientBuilder builder = S3Client.builder().region(Region.of(location.region())).httpClient(connections)
                 .credentialsProvider(anonymous
                         ? AnonymousCredentialsProvider.create()
                         : StaticCredentialsProvider.create(token.isBlank()
@@ -120,13 +120,13 @@ public final class S3Source implements AutoCloseable {
                         .defaultProfileFile(ProfileFile.builder().type(ProfileFile.Type.CONFIGURATION)
                                 .content(InputStream.nullInputStream()).build())
                         .defaultProfileName("none").addExecutionInterceptor(new VersionPages.OrderRecorder())
-                        .addExecutionInterceptor(new SourceLine.ThrottlingObserver()).addExecutionInterceptor(direct))
+                        .addExecutionInterceptor(new SourceRequestLimiter.ThrottlingObserver()).addExecutionInterceptor(direct))
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .forcePathStyle(where.endpoint().isPresent()).crossRegionAccessEnabled(where.endpoint().isEmpty());
-        where.endpoint().ifPresent(builder::endpointOverride);
+                .forcePathStyle(location.endpoint().isPresent()).crossRegionAccessEnabled(location.endpoint().isEmpty());
+        location.endpoint().ifPresent(builder::endpointOverride);
         client = builder.build();
-        line = new SourceLine(throttle);
+        limiter = new SourceRequestLimiter(throttle);
     }
 
     /** The JVM's proxy for the source. Without one, the SDK still follows HTTP_PROXY. */
@@ -160,8 +160,8 @@ public final class S3Source implements AutoCloseable {
         }
     }
 
-    SourceLine line() {
-        return line;
+    SourceRequestLimiter limiter() {
+        return limiter;
     }
 
     /** Whether the service has answered a ranged request with other bytes. */
@@ -169,8 +169,8 @@ public final class S3Source implements AutoCloseable {
         return ignoresRanges;
     }
 
-    FromS3 where() {
-        return where;
+    FromS3 location() {
+        return location;
     }
 
     S3Client client() {
@@ -187,7 +187,7 @@ public final class S3Source implements AutoCloseable {
 
     /** @param permission that the failed call needs */
     TransferException failure(SdkException e, String permission) {
-        TransferException failure = S3Failures.ofJob(e, where.bucket(), permission);
+        TransferException failure = S3Failures.ofJob(e, location.bucket(), permission);
         return anonymous && failure instanceof TransferException.Refused
                 ? new TransferException.Refused(failure.getMessage()
                         + ". No key was given: unless the bucket is public, add --credentials FILE")
@@ -196,30 +196,30 @@ public final class S3Source implements AutoCloseable {
 
     VersionPages list(boolean versioned, String afterKey) {
         return new VersionPages(this, versioned ? List.of(Api.VERSIONS) : List.of(Api.OBJECTS_V2, Api.OBJECTS_V1),
-                where.prefix(), afterKey, VersionPages.FULL_PAGE);
+                location.prefix(), afterKey, VersionPages.FULL_PAGE);
     }
 
     /** Fetches a version's metadata. */
     SourceHeaders head(SourceVersion version) throws TransferException, ObjectFailure {
-        return line.ask(() -> call(() -> head(version, null)));
+        return limiter.sendMetadataRequest(() -> call(() -> head(version, null)));
     }
 
     /** The headers of a version, with the checksums that ranged answers lack. */
     SourceHeaders headWithChecksums(SourceVersion version) throws TransferException, ObjectFailure {
-        return new SourceHeaders(line.ask(() -> call(() -> client.headObject(request -> request.bucket(where.bucket())
+        return new SourceHeaders(limiter.sendMetadataRequest(() -> call(() -> client.headObject(request -> request.bucket(location.bucket())
                 .key(version.key()).versionId(version.id().orElse(null))
                 .checksumMode("ENABLED")))).sdkHttpResponse());
     }
 
     private SourceHeaders head(SourceVersion version, @Nullable Integer part) {
         return direct.head(version, part == null ? Map.of() : Map.of("partNumber", part.toString()))
-                .orElseGet(() -> new SourceHeaders(client.headObject(request -> request.bucket(where.bucket())
+                .orElseGet(() -> new SourceHeaders(client.headObject(request -> request.bucket(location.bucket())
                         .key(version.key()).versionId(version.id().orElse(null)).partNumber(part)).sdkHttpResponse()));
     }
 
     /** Fetches a version's tags; returns empty if the access key may not read them. */
     Optional<Tags> tags(SourceVersion version) throws TransferException, ObjectFailure {
-        return line.ask(() -> call(
+        return limiter.sendMetadataRequest(() -> call(
                 () -> (refusesTags ? Optional.<Tags>empty() : direct.tags(version)).or(() -> readTags(version))));
     }
 
@@ -239,7 +239,7 @@ public final class S3Source implements AutoCloseable {
     private Optional<Tags> readTags(SourceVersion version) {
         Map<String, String> tags = new TreeMap<>();
         try {
-            client.getObjectTagging(request -> request.bucket(where.bucket()).key(version.key())
+            client.getObjectTagging(request -> request.bucket(location.bucket()).key(version.key())
                     .versionId(version.id().orElse(null))).tagSet()
                     .forEach(tag -> tags.put(tag.key(), Objects.requireNonNullElse(tag.value(), "")));
             return Optional.of(new Tags(tags));
@@ -266,16 +266,16 @@ public final class S3Source implements AutoCloseable {
         if (parts == 0 || parts > MAX_PARTS) {
             return List.of();
         }
-        List<SourceLine.Request<Long>> answers = new ArrayList<>();
+        List<SourceRequestLimiter.Request<Long>> answers = new ArrayList<>();
         AtomicLong sum = new AtomicLong();
         AtomicBoolean futile = new AtomicBoolean();
         for (int part = 1; part <= parts && !futile.get(); part++) {
             int number = part;
             partRequests.acquireUninterruptibly();
-            answers.add(line.overlap(() -> {
+            answers.add(limiter.sendInBackground(() -> {
                 long size = -1;
                 try {
-                    size = line.ask(() -> partSize(version, number));
+                    size = limiter.sendMetadataRequest(() -> partSize(version, number));
                     return size;
                 } finally {
                     // A service that ignores the part number answers with the whole size each time.
@@ -287,7 +287,7 @@ public final class S3Source implements AutoCloseable {
             }));
         }
         List<Long> sizes = new ArrayList<>();
-        for (SourceLine.Request<Long> answer : answers) {
+        for (SourceRequestLimiter.Request<Long> answer : answers) {
             sizes.add(answer.send());
         }
         return !futile.get() && sum.get() == version.size() ? sizes : List.of();
@@ -302,7 +302,7 @@ public final class S3Source implements AutoCloseable {
             }
             // SeaweedFS heeds the part number only in a GET.
             ResponseInputStream<GetObjectResponse> answer = retries
-                    .send(() -> client.getObject(request -> request.bucket(where.bucket())
+                    .send(() -> client.getObject(request -> request.bucket(location.bucket())
                             .key(version.key()).versionId(version.id().orElse(null)).partNumber(part)));
             answer.abort();
             return new SourceHeaders(answer.response().sdkHttpResponse()).length();
@@ -339,7 +339,7 @@ public final class S3Source implements AutoCloseable {
         }
         ResponseInputStream<GetObjectResponse> answer = retries
                 .send(() -> client.getObject(request(version, header, value).build()));
-        if (!version.mayHave(unquoted(answer.response().eTag()))) {
+        if (!version.matchesEtag(unquoted(answer.response().eTag()))) {
             answer.abort();
             throw new ObjectFailure(Kind.UNSTABLE, "it has another ETag than in the listing");
         }
@@ -350,7 +350,7 @@ public final class S3Source implements AutoCloseable {
     }
 
     GetObjectRequest.Builder request(SourceVersion version, String header, String value) {
-        return GetObjectRequest.builder().bucket(where.bucket()).key(version.key()).versionId(version.id().orElse(null))
+        return GetObjectRequest.builder().bucket(location.bucket()).key(version.key()).versionId(version.id().orElse(null))
                 .overrideConfiguration(override -> override.putHeader(header, value));
     }
 
@@ -394,7 +394,7 @@ public final class S3Source implements AutoCloseable {
 
     @Override
     public void close() {
-        line.close();
+        limiter.close();
         client.close();
         connections.close();
     }

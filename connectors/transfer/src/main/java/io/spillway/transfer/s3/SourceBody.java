@@ -36,7 +36,7 @@ final class SourceBody implements ObjectSource, AutoCloseable {
     /** The store computes these anyway, and refuses the write if one differs. */
     private final Map<ChecksumAlgorithm, byte[]> byStore = new EnumMap<>(ChecksumAlgorithm.class);
     /** The candidate checksums. One match verifies the bytes. */
-    private final List<Claim> claims = new ArrayList<>();
+    private final List<ExpectedDigest> claims = new ArrayList<>();
     /** A digest of the bytes, if they may have to be compared with a second download. */
     private final Optional<PartsDigest> fingerprint;
     private final byte[] block;
@@ -48,7 +48,7 @@ final class SourceBody implements ObjectSource, AutoCloseable {
      *
      * @param refusal the error if no checksum matches; empty if this one may differ even for intact bytes
      */
-    private record Claim(PartsDigest digest, String hex, Optional<String> refusal) {}
+    private record ExpectedDigest(PartsDigest digest, String hex, Optional<String> refusal) {}
 
     /** Carries a failure through the store, which passes on an {@link IOException} unchanged. */
     static final class Failed extends IOException {
@@ -80,7 +80,7 @@ final class SourceBody implements ObjectSource, AutoCloseable {
         if (md5 && binding && (headers.checksums().isEmpty() || headers.isAws())) {
             byStore.put(ChecksumAlgorithm.MD5, HexFormat.of().parseHex(version.etag()));
         } else if (byStore.isEmpty() && (md5 || !partSizes.isEmpty())) {
-            claims.add(new Claim(new PartsDigest(ChecksumAlgorithm.MD5, partSizes), version.etag().substring(0, 32),
+            claims.add(new ExpectedDigest(new PartsDigest(ChecksumAlgorithm.MD5, partSizes), version.etag().substring(0, 32),
                     Optional.of(MISMATCH).filter(_ -> binding)));
         }
         fingerprint = byStore.isEmpty() && (doubtful || options.contains(Option.CHECKSUM))
@@ -117,7 +117,7 @@ final class SourceBody implements ObjectSource, AutoCloseable {
                 || headers.checksumKind().equals(Optional.of(Checksum.Kind.FULL_OBJECT));
         headers.checksums().forEach((algorithm, value) -> Stream
                 .of(partSizes, isComposite() ? partSizes : List.<Long>of()).distinct()
-                .forEach(layout -> claims.add(new Claim(new PartsDigest(algorithm, layout),
+                .forEach(layout -> claims.add(new ExpectedDigest(new PartsDigest(algorithm, layout),
                         HexFormat.of().formatHex(value),
                         Optional.of("its bytes do not match its " + algorithm + " checksum").filter(_ -> decisive)))));
     }
@@ -169,8 +169,8 @@ final class SourceBody implements ObjectSource, AutoCloseable {
     }
 
     private void verify() throws TransferException, ObjectFailure {
-        source.retries().downloaded(version);
-        if (!byStore.containsKey(ChecksumAlgorithm.MD5) && !version.mayHave(headers.etag())) {
+        source.retries().recordDownload(version);
+        if (!byStore.containsKey(ChecksumAlgorithm.MD5) && !version.matchesEtag(headers.etag())) {
             throw new ObjectFailure(Kind.UNSTABLE, "it has another ETag than in the listing");
         }
         verified = !byStore.isEmpty() || claims.stream()
@@ -191,7 +191,7 @@ final class SourceBody implements ObjectSource, AutoCloseable {
         PartsDigest digest = new PartsDigest(ChecksumAlgorithm.SHA256, List.of());
         try (SourceDownload again = new SourceDownload(download)) {
             for (int read = again.read(block, block.length); read >= 0; read = again.read(block, block.length)) {
-                source.throttle().pass(read);
+                source.throttle().throttleAndCount(read);
                 digest.update(block, read);
             }
         }
@@ -199,7 +199,7 @@ final class SourceBody implements ObjectSource, AutoCloseable {
     }
 
     @Override
-    public Map<ChecksumAlgorithm, byte[]> expected() {
+    public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
         return byStore;
     }
 

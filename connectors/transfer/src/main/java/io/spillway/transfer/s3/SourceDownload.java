@@ -11,7 +11,7 @@ import io.spillway.line.BulkInput;
 import io.spillway.line.Lane;
 import io.spillway.line.ParallelRead;
 import io.spillway.line.TransferMemory;
-import io.spillway.line.Window;
+import io.spillway.line.ReadAheadWindow;
 import io.spillway.transfer.Finding.Kind;
 import io.spillway.transfer.TransferException;
 import io.spillway.transfer.s3.S3Failures.ObjectFailure;
@@ -25,10 +25,10 @@ import software.amazon.awssdk.services.s3.model.GetObjectResponse;
  */
 final class SourceDownload implements AutoCloseable {
     /** Smaller objects saturate the network through concurrency alone, and so skip the HEAD. */
-    private static final long RANGES_ABOVE = 2L * Window.MAX_RANGE;
+    private static final long RANGES_ABOVE = 2L * ReadAheadWindow.MAX_RANGE;
     /** The limit on consecutive attempts without progress. */
-    private static final int ATTEMPTS = 3;
-    private static final Executor SOON = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS,
+    private static final int MAX_ATTEMPTS = 3;
+    private static final Executor STALL_CHECK_EXECUTOR = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS,
             Thread::startVirtualThread);
 
     private final S3Source source;
@@ -46,20 +46,20 @@ final class SourceDownload implements AutoCloseable {
         Optional<SourceHeaders> ofRanges = headForRanges(source, version);
         if (ofRanges.isPresent()) {
             headers = ofRanges.get();
-            stream = new ParallelRead(source.line().downloads(), TransferMemory.NODE, this::range, 0, version.size());
+            stream = new ParallelRead(source.limiter().downloads(), TransferMemory.NODE, this::range, 0, version.size());
             return;
         }
-        Lane.Slot admitted = source.line().admit(version.size());
+        Lane.Slot admitted = source.limiter().admit(version.size());
         try {
-            ResponseInputStream<GetObjectResponse> answer = source.line().send(admitted, () -> source.get(version));
+            ResponseInputStream<GetObjectResponse> answer = source.limiter().send(admitted, () -> source.get(version));
             headers = new SourceHeaders(answer.response().sdkHttpResponse());
-            stream = new Answer(answer, version.size());
+            stream = new ResponseBody(answer, version.size());
         } catch (TransferException | ObjectFailure | RuntimeException e) {
             admitted.close();
             throw e;
         }
         slot = Optional.of(admitted);
-        watch(admitted);
+        abortIfStalled(admitted);
     }
 
     /**
@@ -70,7 +70,7 @@ final class SourceDownload implements AutoCloseable {
         source = first.source;
         version = first.version;
         headers = first.headers;
-        stream = unchanged(source.get(version), version.size());
+        stream = requireSameEtag(source.get(version), version.size());
     }
 
     /** Without an ETag, nothing would show that ranges belong to the same bytes. */
@@ -88,12 +88,12 @@ final class SourceDownload implements AutoCloseable {
         }
     }
 
-    private void watch(Lane.Slot request) {
-        SOON.execute(() -> {
-            if (waiting && !source.ignoresRanges() && stream instanceof Answer answer && request.repeatAsStraggler()) {
+    private void abortIfStalled(Lane.Slot request) {
+        STALL_CHECK_EXECUTOR.execute(() -> {
+            if (waiting && !source.ignoresRanges() && stream instanceof ResponseBody answer && request.repeatAsStraggler()) {
                 answer.body.abort();
             } else if (!closed) {
-                watch(request);
+                abortIfStalled(request);
             }
         });
     }
@@ -105,7 +105,7 @@ final class SourceDownload implements AutoCloseable {
     /** Reads at least one byte, or returns -1 at the end. */
     int read(byte[] target, int length) throws TransferException, ObjectFailure {
         String trouble = "";
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             try {
                 if (attempt > 0) {
                     resume();
@@ -138,16 +138,16 @@ final class SourceDownload implements AutoCloseable {
         stream.close();
         Optional<ResponseInputStream<GetObjectResponse>> rest = source.get(version, offset, version.size() - offset);
         if (rest.isPresent()) {
-            stream = unchanged(rest.get(), version.size() - offset);
+            stream = requireSameEtag(rest.get(), version.size() - offset);
         } else {
-            stream = unchanged(source.get(version), version.size());
+            stream = requireSameEtag(source.get(version), version.size());
             stream.skipNBytes(offset);
         }
     }
 
     private InputStream range(long from, long length) throws IOException {
         try {
-            return unchanged(source.get(version, from, length)
+            return requireSameEtag(source.get(version, from, length)
                     .orElseThrow(() -> new IOException("the source does not serve ranges")), length);
         } catch (TransferException | ObjectFailure e) {
             throw new SourceBody.Failed(e);
@@ -155,20 +155,20 @@ final class SourceDownload implements AutoCloseable {
     }
 
     /** A service may ignore If-Match, and not every ETag can be verified at the end. */
-    private Answer unchanged(ResponseInputStream<GetObjectResponse> answer, long length) throws ObjectFailure {
+    private ResponseBody requireSameEtag(ResponseInputStream<GetObjectResponse> answer, long length) throws ObjectFailure {
         if (!S3Source.unquoted(answer.response().eTag()).equals(headers.etag())) {
             answer.abort();
             throw new ObjectFailure(Kind.UNSTABLE, "it was replaced during the download");
         }
-        return new Answer(answer, length);
+        return new ResponseBody(answer, length);
     }
 
     /** A response body that reuses its connection if fully read, and otherwise aborts it. */
-    private static final class Answer extends BulkInput {
+    private static final class ResponseBody extends BulkInput {
         private final ResponseInputStream<GetObjectResponse> body;
         private long left;
 
-        Answer(ResponseInputStream<GetObjectResponse> body, long length) {
+        ResponseBody(ResponseInputStream<GetObjectResponse> body, long length) {
             this.body = body;
             this.left = length;
         }

@@ -35,7 +35,7 @@ record SourceHeaders(SdkHttpResponse response) {
     private static final String METADATA = "x-amz-meta-";
     private static final List<String> CONTENT = List.of("content-type", "cache-control", "content-disposition",
             "content-encoding", "content-language", "expires", "x-amz-website-redirect-location", "x-robots-tag");
-    private static final Set<String> COUNT_TAGS = Set.of("AmazonS3", "MinIO");
+    private static final Set<String> SERVERS_WITH_TAG_COUNT = Set.of("AmazonS3", "MinIO");
 
     ObjectAttributes attributes() {
         Map<String, String> headers = new TreeMap<>();
@@ -138,7 +138,7 @@ record SourceHeaders(SdkHttpResponse response) {
 
     /** Whether the answer to a HEAD shows that there are no tags. Many services send no count even if there are some. */
     boolean showsNoTags() {
-        return header("server").filter(COUNT_TAGS::contains).isPresent() && header("x-amz-tagging-count").isEmpty();
+        return header("server").filter(SERVERS_WITH_TAG_COUNT::contains).isPresent() && header("x-amz-tagging-count").isEmpty();
     }
 
     String etag() {

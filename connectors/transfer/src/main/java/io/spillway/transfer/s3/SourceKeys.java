@@ -21,7 +21,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 final class SourceKeys {
     /** A prime, so that the pages of the two listings end at different keys. */
-    private static final int SECOND_PAGE = 997;
+    private static final int SECOND_PAGE_SIZE = 997;
     /** About 9 MB. A key that is forgotten may come twice, which only counts it twice. */
     private static final int MAX_REMEMBERED = 100_000;
     private static final int MAX_FOLDERS = 200_000;
@@ -46,14 +46,14 @@ final class SourceKeys {
      * @param versions oldest first; one more than {@link S3Import#MAX_VERSIONS} at most
      * @param omission how the first listing fell short, if it did
      */
-    record Listed(List<SourceVersion> versions, Optional<String> omission, String cursor) {}
+    record ListedKey(List<SourceVersion> versions, Optional<String> omission, String cursor) {}
 
     /** @param cursor of a key of an earlier instance, or a name below the prefix; empty for the beginning */
     SourceKeys(S3Source source, SourceProfile profile, String cursor, Instant now) {
         this.source = source;
         versioned = profile.versioned();
         begun = now;
-        String prefix = source.where().prefix();
+        String prefix = source.location().prefix();
         String[] fields = cursor.split(SEPARATOR, -1);
         boolean apart = fields.length == 3;
         firstAt = apart ? fields[0] : cursor.isEmpty() ? "" : prefix + cursor;
@@ -62,13 +62,13 @@ final class SourceKeys {
         first = source.list(versioned, firstAt);
         second = new VersionPages(source, versioned
                 ? List.of(Api.OBJECTS_V2, Api.OBJECTS_V1, Api.VERSIONS)
-                : List.of(Api.OBJECTS_V1, Api.VERSIONS, Api.OBJECTS_V2), prefix, secondAt, SECOND_PAGE);
+                : List.of(Api.OBJECTS_V1, Api.VERSIONS, Api.OBJECTS_V2), prefix, secondAt, SECOND_PAGE_SIZE);
         folder = open(prefix);
         // Some services repeat the key after which a listing continues.
         handedOut.addAll(List.of(hash(firstAt), hash(secondAt)));
     }
 
-    Optional<Listed> next() throws TransferException {
+    Optional<ListedKey> next() throws TransferException {
         while (first.peek().isPresent() || current().isPresent()) {
             int order = first.peek().isEmpty()
                     ? 1
@@ -96,7 +96,7 @@ final class SourceKeys {
         return second.peek();
     }
 
-    private Listed reconcile(List<SourceVersion> versions, SourceVersion current) throws TransferException {
+    private ListedKey reconcile(List<SourceVersion> versions, SourceVersion current) throws TransferException {
         if (!versions.isEmpty() && (!versioned || endsWith(versions, current))) {
             return listed(versions, Optional.empty());
         }
@@ -115,11 +115,11 @@ final class SourceKeys {
 
     private static boolean endsWith(List<SourceVersion> versions, SourceVersion current) {
         SourceVersion last = versions.getLast();
-        return !last.marker() && last.size() == current.size() && last.mayHave(current.etag());
+        return !last.marker() && last.size() == current.size() && last.matchesEtag(current.etag());
     }
 
-    private Listed listed(List<SourceVersion> versions, Optional<String> omission) {
-        return new Listed(versions, omission, firstAt + SEPARATOR + secondAt + SEPARATOR + unreliable);
+    private ListedKey listed(List<SourceVersion> versions, Optional<String> omission) {
+        return new ListedKey(versions, omission, firstAt + SEPARATOR + secondAt + SEPARATOR + unreliable);
     }
 
     /** The versions of the next key. One at the end of a page is listed again by itself. */
@@ -144,7 +144,7 @@ final class SourceKeys {
         return List.of();
     }
 
-    private Optional<Listed> nextDeleted() throws TransferException {
+    private Optional<ListedKey> nextDeleted() throws TransferException {
         while (folder.peek().isPresent() || !folders.isEmpty()) {
             if (folders.size() > MAX_FOLDERS) {
                 throw new TransferException.Refused(

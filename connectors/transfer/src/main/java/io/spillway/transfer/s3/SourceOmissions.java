@@ -59,7 +59,7 @@ final class SourceOmissions {
         }
         headers.encryption().ifPresent(method -> report(tally, Kind.SOURCE_ENCRYPTION, name, method));
         try {
-            List<String> grants = acls ? source.line().ask(() -> grants(version)) : List.of();
+            List<String> grants = acls ? source.limiter().sendMetadataRequest(() -> grants(version)) : List.of();
             if (!grants.isEmpty()) {
                 report(tally, Kind.ACL, name, String.join(", ", grants));
             }
@@ -80,7 +80,7 @@ final class SourceOmissions {
     /** Returns the ACL's grants to anyone but the owner. */
     private List<String> grants(SourceVersion version) throws ObjectFailure {
         try {
-            var acl = source.client().getObjectAcl(request -> request.bucket(source.where().bucket()).key(version.key())
+            var acl = source.client().getObjectAcl(request -> request.bucket(source.location().bucket()).key(version.key())
                     .versionId(version.id().orElse(null)));
             String owner = acl.owner() == null ? "" : Objects.requireNonNullElse(acl.owner().id(), "");
             return acl.grants().stream().filter(grant -> grant.grantee() != null)

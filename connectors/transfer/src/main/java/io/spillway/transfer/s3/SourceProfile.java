@@ -45,19 +45,19 @@ record SourceProfile(boolean versioned, boolean locks, boolean acls, String serv
     }
 
     /** The result of a request for a bucket setting. It has no value if the setting is unset, unsupported or denied. */
-    private record Answer<T>(Optional<T> value, boolean denied) {}
+    private record ProbeResult<T>(Optional<T> value, boolean denied) {}
 
     static SourceProfile of(S3Source source) throws TransferException {
         S3Client client = source.client();
-        String bucket = source.where().bucket();
-        var versioning = ask(source,
+        String bucket = source.location().bucket();
+        var versioning = probe(source,
                 () -> client.getBucketVersioning(request -> request.bucket(bucket)).statusAsString());
         boolean known = versioning.value().filter(Set.of("Enabled", "Suspended")::contains).isPresent();
         Set<Withheld> withheld = EnumSet.noneOf(Withheld.class);
         boolean versioned = false;
         if (known || versioning.denied()) {
-            var page = ask(source,
-                    () -> client.listObjectVersions(request -> request.bucket(bucket).prefix(source.where().prefix())
+            var page = probe(source,
+                    () -> client.listObjectVersions(request -> request.bucket(bucket).prefix(source.location().prefix())
                             .encodingType(EncodingType.URL).maxKeys(1)));
             versioned = page.value().isPresent() && (known || hasVersionIds(source));
             if (page.denied() || (known && !versioned)) {
@@ -74,7 +74,7 @@ record SourceProfile(boolean versioned, boolean locks, boolean acls, String serv
         }
         boolean locks = false;
         if (versioned || !withheld.isEmpty()) {
-            var locking = ask(source, () -> client.getObjectLockConfiguration(request -> request.bucket(bucket))
+            var locking = probe(source, () -> client.getObjectLockConfiguration(request -> request.bucket(bucket))
                     .objectLockConfiguration());
             locks = locking.value().filter(it -> "Enabled".equals(it.objectLockEnabledAsString())).isPresent();
             if (locking.denied() || (locks && sample.filter(one -> areLocksDenied(source, one)).isPresent())) {
@@ -111,7 +111,7 @@ record SourceProfile(boolean versioned, boolean locks, boolean acls, String serv
     private static boolean hasAcls(S3Source source) {
         try {
             return !source.server().equals("MinIO")
-                    && source.client().getBucketOwnershipControls(request -> request.bucket(source.where().bucket()))
+                    && source.client().getBucketOwnershipControls(request -> request.bucket(source.location().bucket()))
                             .getValueForField("OwnershipControls", OwnershipControls.class).stream()
                             .flatMap(controls -> controls.rules().stream())
                             .noneMatch(rule -> rule.objectOwnership() == ObjectOwnership.BUCKET_OWNER_ENFORCED);
@@ -123,7 +123,7 @@ record SourceProfile(boolean versioned, boolean locks, boolean acls, String serv
     private static boolean hasVersionId(S3Source source, SourceVersion current) {
         try {
             String id = source.client()
-                    .headObject(request -> request.bucket(source.where().bucket()).key(current.key())).versionId();
+                    .headObject(request -> request.bucket(source.location().bucket()).key(current.key())).versionId();
             return id != null && !id.equals("null");
         } catch (SdkException _) {
             return false;
@@ -131,13 +131,13 @@ record SourceProfile(boolean versioned, boolean locks, boolean acls, String serv
     }
 
     private static boolean isHeadDenied(S3Source source, SourceVersion version) {
-        return isDenied(() -> source.client().headObject(request -> request.bucket(source.where().bucket())
+        return isDenied(() -> source.client().headObject(request -> request.bucket(source.location().bucket())
                 .key(version.key()).versionId(version.id().orElse(null))));
     }
 
     /** S3 omits locks from a response if the access key may not read them, so they would be lost silently. */
     private static boolean areLocksDenied(S3Source source, SourceVersion current) {
-        String bucket = source.where().bucket();
+        String bucket = source.location().bucket();
         return isDenied(() -> source.client().getObjectRetention(request -> request.bucket(bucket).key(current.key())))
                 || isDenied(
                         () -> source.client().getObjectLegalHold(request -> request.bucket(bucket).key(current.key())));
@@ -153,15 +153,15 @@ record SourceProfile(boolean versioned, boolean locks, boolean acls, String serv
         }
     }
 
-    private static <T> Answer<T> ask(S3Source source, Supplier<@Nullable T> request) throws TransferException {
+    private static <T> ProbeResult<T> probe(S3Source source, Supplier<@Nullable T> request) throws TransferException {
         try {
-            return new Answer<>(Optional.ofNullable(request.get()), false);
+            return new ProbeResult<>(Optional.ofNullable(request.get()), false);
         } catch (SdkException e) {
             String code = S3Failures.code(e);
             if (S3Failures.isDenied(e) || S3Failures.isUnsupported(e)
                     || code.startsWith("ObjectLockConfigurationNotFound")
                     || (code.startsWith("NoSuch") && !code.equals("NoSuchBucket"))) {
-                return new Answer<>(Optional.empty(), S3Failures.isDenied(e));
+                return new ProbeResult<>(Optional.empty(), S3Failures.isDenied(e));
             }
             throw source.failure(e, "s3:ListBucket");
         }

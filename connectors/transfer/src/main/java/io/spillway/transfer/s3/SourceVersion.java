@@ -39,7 +39,7 @@ record SourceVersion(String key, Optional<String> id, Instant modified, long siz
     }
 
     /** Returns whether a response's ETag is consistent with this version. */
-    boolean mayHave(String answered) {
+    boolean matchesEtag(String answered) {
         return etag.isEmpty() || answered.isEmpty()
                 || etag.replace("W/", "").equalsIgnoreCase(answered.replace("W/", ""));
     }

@@ -62,7 +62,7 @@ final class VersionPages {
     VersionPages(S3Source source, List<Api> apis, String prefix, String after, int pageSize) {
         this.source = source;
         this.client = source.client();
-        this.bucket = source.where().bucket();
+        this.bucket = source.location().bucket();
         this.prefix = prefix;
         this.apis = apis;
         this.pageSize = pageSize;
@@ -82,7 +82,7 @@ final class VersionPages {
         while (page.isEmpty() && more) {
             List<@Nullable String> before = Arrays.asList(afterKey, token);
             Api api = apis.getFirst();
-            source.throttle().check();
+            source.throttle().throwIfStopped();
             try {
                 switch (api) {
                     case VERSIONS -> readVersions();

@@ -60,6 +60,6 @@ class EarlyRunsTest {
                 rules: [{ name: one, when: %s, then: { %s } }]
                 """.formatted(when, then));
 
-        assertThat(EarlyRuns.suits(checked.policy())).isEqualTo(suits);
+        assertThat(EarlyRuns.canRunEarly(checked.policy())).isEqualTo(suits);
     }
 }

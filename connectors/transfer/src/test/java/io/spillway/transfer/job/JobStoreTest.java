@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.job.TransferJob.Phase;
@@ -28,7 +28,7 @@ class JobStoreTest {
             effect PLAN archive logs  1 10
             found COPY SYMBOLIC_LINK 1""";
 
-    private final KeptTexts texts = new KeptTexts.InMemoryTexts();
+    private final StateStore texts = new StateStore.InMemoryStateStore();
     private final JobStore store = new JobStore(texts);
 
     @Test
@@ -55,7 +55,7 @@ class JobStoreTest {
 
         assertThat(listed).hasSize(710).endsWith(findings("again, longer", 700).toArray(Finding[]::new));
         store.remove("id");
-        assertThat(texts.all("")).isEmpty();
+        assertThat(texts.list("")).isEmpty();
     }
 
     private static List<Finding> findings(String name, int count) {

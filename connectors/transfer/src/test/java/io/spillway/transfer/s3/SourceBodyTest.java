@@ -147,7 +147,7 @@ class SourceBodyTest {
         crc32 = "";
         etag = "0".repeat(32);
         try (SourceBody body = new SourceBody(source, version(bytes.length), List.of(), Set.of())) {
-            assertThat(body.expected().get(ChecksumAlgorithm.MD5)).as("for the store").isEqualTo(new byte[16]);
+            assertThat(body.expectedChecksums().get(ChecksumAlgorithm.MD5)).as("for the store").isEqualTo(new byte[16]);
         }
         etag = "0".repeat(32) + "-1";
         assertThatThrownBy(this::download).hasMessageContaining("do not match its ETag");
@@ -196,12 +196,12 @@ class SourceBodyTest {
     void theLaneHearsOfThrottlingAndRepeatsAStraggler() throws Exception {
         refusals.set(1);
         assertThat(download()).isTrue();
-        assertThat(source.line().downloads().state().throttles()).isOne();
+        assertThat(source.limiter().downloads().state().throttles()).isOne();
 
         cutAfter = 300_000;
         stalls.set(1);
         assertThat(download()).isTrue();
-        assertThat(source.line().downloads().state().repeated()).isOne();
+        assertThat(source.limiter().downloads().state().repeated()).isOne();
     }
 
     @Test

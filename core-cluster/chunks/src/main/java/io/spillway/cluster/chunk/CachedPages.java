@@ -19,7 +19,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
  */
 public final class CachedPages {
     /** O_RDONLY and O_CLOEXEC. */
-    private static final int TO_READ = 0x80000;
+    private static final int OPEN_FLAGS = 0x80000;
     private static final int DONT_NEED = 4;
     /** SYNC_FILE_RANGE_WRITE. It does not wait, so it leaves write errors for the final fsync to report. */
     private static final int START_WRITEBACK = 2;
@@ -81,7 +81,7 @@ public final class CachedPages {
     /** Returns the call's result, or none if the file cannot be opened. */
     private OptionalInt onWholeFile(Path file, MethodHandle call, int flags) {
         try (Arena memory = Arena.ofConfined()) {
-            int descriptor = (int) open.invokeExact(memory.allocateFrom(file.toString()), TO_READ);
+            int descriptor = (int) open.invokeExact(memory.allocateFrom(file.toString()), OPEN_FLAGS);
             if (descriptor < 0) {
                 return OptionalInt.empty();
             }

@@ -36,7 +36,7 @@ final class ChunkAttributes {
     private static final String FRAGMENT = "fragment";
     private static final String KEY = "key=";
     /** The lines that are not {@link ChunkDescription.Provenance}. */
-    private static final Set<String> OWN = Set.of("format", "account", "container", "reference", "write", "part",
+    private static final Set<String> CORE_FIELDS = Set.of("format", "account", "container", "reference", "write", "part",
             "metachunk", FRAGMENT, "policy", "length");
 
     private ChunkAttributes() {}
@@ -72,7 +72,7 @@ final class ChunkAttributes {
                 new ContainerName(field(fields, "container")), new ContainerRef(field(fields, "reference")),
                 new ObjectKey(text.substring(key + 1 + KEY.length())), new WriteId(field(fields, "write")));
         SortedMap<String, String> provenance = new TreeMap<>(fields);
-        provenance.keySet().removeAll(OWN);
+        provenance.keySet().removeAll(CORE_FIELDS);
         return new ChunkDescription(owner, new ChunkPosition(number(fields, "part"), number(fields, "metachunk"),
                 fields.containsKey(FRAGMENT) ? OptionalInt.of(number(fields, FRAGMENT)) : OptionalInt.empty()),
                 new StoragePolicyName(field(fields, "policy")),

@@ -85,7 +85,7 @@ public record ChunkDescription(ChunkOwner owner, ChunkPosition position, Storage
                     .orElse(this);
         }
 
-        public Provenance perhapsEncrypted() {
+        public Provenance withUnknownEncryption() {
             return with(ENCRYPTION, UNKNOWN);
         }
 

@@ -8,44 +8,44 @@ import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
 public final class ChunkDigester {
     private final CRC32C crc = new CRC32C();
     private int[] blocks = new int[1];
-    private int complete;
-    private int inBlock;
+    private int completedBlocks;
+    private int bytesInBlock;
 
     public void update(byte[] bytes, int offset, int length) {
         int at = offset;
         int end = offset + length;
         while (at < end) {
-            int step = Math.min(end - at, BlockChecksums.BLOCK_BYTES - inBlock);
+            int step = Math.min(end - at, BlockChecksums.BLOCK_BYTES - bytesInBlock);
             crc.update(bytes, at, step);
             at += step;
-            inBlock += step;
-            if (inBlock == BlockChecksums.BLOCK_BYTES) {
+            bytesInBlock += step;
+            if (bytesInBlock == BlockChecksums.BLOCK_BYTES) {
                 endBlock();
             }
         }
     }
 
     public int length() {
-        return complete * BlockChecksums.BLOCK_BYTES + inBlock;
+        return completedBlocks * BlockChecksums.BLOCK_BYTES + bytesInBlock;
     }
 
     /** Returns the digest of all bytes so far, and resets the digester. */
     public ChunkDigest finish() {
         int length = length();
-        if (inBlock > 0) {
+        if (bytesInBlock > 0) {
             endBlock();
         }
-        ChunkDigest digest = new ChunkDigest(length, BlockChecksums.of(blocks, complete));
-        complete = 0;
+        ChunkDigest digest = new ChunkDigest(length, BlockChecksums.of(blocks, completedBlocks));
+        completedBlocks = 0;
         return digest;
     }
 
     private void endBlock() {
-        if (complete == blocks.length) {
-            blocks = java.util.Arrays.copyOf(blocks, 2 * complete);
+        if (completedBlocks == blocks.length) {
+            blocks = java.util.Arrays.copyOf(blocks, 2 * completedBlocks);
         }
-        blocks[complete++] = (int) crc.getValue();
+        blocks[completedBlocks++] = (int) crc.getValue();
         crc.reset();
-        inBlock = 0;
+        bytesInBlock = 0;
     }
 }

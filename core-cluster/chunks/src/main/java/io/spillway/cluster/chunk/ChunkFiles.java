@@ -13,7 +13,7 @@ import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 
 /** Looks at the chunk files of a volume without opening it, so that a running node is not disturbed. */
 public final class ChunkFiles {
-    private static final int PAGE = 1000;
+    private static final int PAGE_SIZE = 1000;
 
     private final VolumeIdentity identity;
     private final VolumeFolders folders;
@@ -28,16 +28,16 @@ public final class ChunkFiles {
     }
 
     /** Returns whether the chunk is known to be missing; false after a disk error. */
-    public boolean lacks(ChunkId chunk) {
-        return Files.notExists(folders.sealed(chunk));
+    public boolean isMissing(ChunkId chunk) {
+        return Files.notExists(folders.sealedPath(chunk));
     }
 
     /** Reports each chunk that was sealed since a time, and that can describe itself. */
-    public void sealedSince(Instant since, BiConsumer<ChunkReplica, ChunkDescription> found) throws IOException {
-        for (var page = folders.list(Optional.empty(), PAGE); !page.isEmpty(); page = folders
-                .list(Optional.of(page.getLast().id()), PAGE)) {
+    public void forEachSealedSince(Instant since, BiConsumer<ChunkReplica, ChunkDescription> found) throws IOException {
+        for (var page = folders.list(Optional.empty(), PAGE_SIZE); !page.isEmpty(); page = folders
+                .list(Optional.of(page.getLast().id()), PAGE_SIZE)) {
             page.stream().filter(chunk -> !chunk.sealed().isBefore(since))
-                    .forEach(chunk -> describe(folders.sealed(chunk.id()))
+                    .forEach(chunk -> describe(folders.sealedPath(chunk.id()))
                             .ifPresent(description -> found.accept(
                                     new ChunkReplica(chunk.id(), identity.node(), identity.volume()), description)));
         }

@@ -3,7 +3,7 @@ package io.spillway.cluster.chunk;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-import io.spillway.cluster.api.object.ObjectContent.FileStretch;
+import io.spillway.cluster.api.object.ObjectContent.VerifiedRegion;
 
 /** Reads one chunk. Only one thread may use it at a time. */
 public interface ChunkReader extends AutoCloseable {
@@ -24,7 +24,7 @@ public interface ChunkReader extends AutoCloseable {
      *
      * @throws ChunkException.CorruptChunk if the block fails its checksum
      */
-    Optional<FileStretch> stretch(long offset, int wanted) throws ChunkException;
+    Optional<VerifiedRegion> stretch(long offset, int wanted) throws ChunkException;
 
     @Override
     void close();

@@ -33,14 +33,14 @@ import io.spillway.cluster.link.RefusedCall;
  */
 public final class ChunkService implements NodeCall.Service {
     public static final String PATH = "/chunks/";
-    static final String DESCRIPTION = "X-Spillway-Chunk";
-    static final String DESCRIBE = "POST";
-    static final String COLD = "cold";
+    static final String DESCRIPTION_TRAILER = "X-Spillway-Chunk";
+    static final String DESCRIBE_METHOD = "POST";
+    static final String COLD_PARAMETER = "cold";
     /** The HTTP statuses that distinguish kinds of {@link ChunkException}. */
     static final int CORRUPT = 422;
     static final int READ_ONLY = 423;
-    private static final int BUFFER = BlockChecksums.BLOCK_BYTES;
-    private static final int MOST_NAMES = 4 << 20;
+    private static final int BUFFER_BYTES = BlockChecksums.BLOCK_BYTES;
+    private static final int MAX_DELETE_REQUEST_BYTES = 4 << 20;
 
     private final Collection<? extends ChunkVolume> volumes;
 
@@ -55,21 +55,21 @@ public final class ChunkService implements NodeCall.Service {
         try {
             ChunkVolume volume = volume(names[0]);
             if (names.length == 1) {
-                all(call, volume);
+                serveVolume(call, volume);
             } else {
-                one(call, volume, new ChunkId(names[1]));
+                serveChunk(call, volume, new ChunkId(names[1]));
             }
         } catch (IllegalArgumentException e) {
-            throw new RefusedCall(RefusedCall.BAD, String.valueOf(e.getMessage()));
+            throw new RefusedCall(RefusedCall.BAD_REQUEST, String.valueOf(e.getMessage()));
         } catch (ChunkException e) {
             throw new RefusedCall(switch (e) {
                 case ChunkException.NoSuchChunk _ -> RefusedCall.NOT_FOUND;
                 case ChunkException.CorruptChunk _ -> CORRUPT;
-                case ChunkException.VolumeFull _ -> RefusedCall.NO_ROOM;
+                case ChunkException.VolumeFull _ -> RefusedCall.INSUFFICIENT_STORAGE;
                 case ChunkException.VolumeReadOnly _ -> READ_ONLY;
                 case ChunkException.TooManyReads _ -> RefusedCall.BUSY;
                 case ChunkException.VolumeFailed _,ChunkException.VolumeLost _,ChunkException.VolumeRefused _ ->
-                    RefusedCall.FAILED;
+                    RefusedCall.INTERNAL_ERROR;
             }, e.getMessage());
         }
     }
@@ -77,36 +77,36 @@ public final class ChunkService implements NodeCall.Service {
     private ChunkVolume volume(String name) throws RefusedCall {
         VolumeId id = new VolumeId(UUID.fromString(name));
         return volumes.stream().filter(volume -> volume.id().equals(id)).findFirst()
-                .orElseThrow(() -> new RefusedCall(RefusedCall.FAILED, "this node has no volume " + id));
+                .orElseThrow(() -> new RefusedCall(RefusedCall.INTERNAL_ERROR, "this node has no volume " + id));
     }
 
-    private static void all(NodeCall call, ChunkVolume volume) throws ChunkException, IOException {
+    private static void serveVolume(NodeCall call, ChunkVolume volume) throws ChunkException, IOException {
         if (call.method().equals("POST")) {
-            String names = new String(call.body().readNBytes(MOST_NAMES), StandardCharsets.US_ASCII);
+            String names = new String(call.body().readNBytes(MAX_DELETE_REQUEST_BYTES), StandardCharsets.US_ASCII);
             volume.delete(names.lines().map(ChunkId::new).toList());
         } else {
-            call.answer(200, text(volume.list(call.parameter("after").map(ChunkId::new),
-                    Integer.parseInt(call.parameter("limit").orElse("1000"))).stream().map(ChunkService::line)
+            call.respond(200, joinLines(volume.list(call.parameter("after").map(ChunkId::new),
+                    Integer.parseInt(call.parameter("limit").orElse("1000"))).stream().map(ChunkService::formatListEntry)
                     .toList()));
         }
     }
 
-    private static void one(NodeCall call, ChunkVolume volume, ChunkId chunk) throws ChunkException, IOException {
+    private static void serveChunk(NodeCall call, ChunkVolume volume, ChunkId chunk) throws ChunkException, IOException {
         switch (call.method()) {
             case "PUT" -> write(call, volume, chunk);
-            case DESCRIBE -> call.answer(200, encode(volume.describe(chunk)).getBytes(StandardCharsets.US_ASCII));
+            case DESCRIBE_METHOD -> call.respond(200, encode(volume.describe(chunk)).getBytes(StandardCharsets.US_ASCII));
             default -> read(call, volume, chunk);
         }
     }
 
     private static void write(NodeCall call, ChunkVolume volume, ChunkId chunk) throws ChunkException, IOException {
-        try (ChunkWriter writer = call.parameter(COLD).isPresent() ? volume.createCold(chunk) : volume.create(chunk);
+        try (ChunkWriter writer = call.parameter(COLD_PARAMETER).isPresent() ? volume.createCold(chunk) : volume.create(chunk);
                 InboundBody body = call.body()) {
-            ByteBuffer buffer = call.buffer(BUFFER);
+            ByteBuffer buffer = call.buffer(BUFFER_BYTES);
             while (body.fill(buffer.clear()) > 0) {
                 writer.write(buffer.flip());
             }
-            writer.seal(decode(call.trailer(DESCRIPTION)
+            writer.seal(decode(call.trailer(DESCRIPTION_TRAILER)
                     .orElseThrow(() -> new IllegalArgumentException("the chunk upload is incomplete"))));
         }
     }
@@ -118,10 +118,10 @@ public final class ChunkService implements NodeCall.Service {
         ChunkDigest expected = new ChunkDigest(Integer.parseInt(call.parameter("size").orElse("0")),
                 BlockChecksums.fromBytes(call.body().readNBytes(ChunkAttributes.MAX_BYTES)));
         try (ChunkReader reader = volume.open(chunk, expected)) {
-            ByteBuffer buffer = call.buffer(Math.min(BUFFER, length));
+            ByteBuffer buffer = call.buffer(Math.min(BUFFER_BYTES, length));
             // Read before starting the response, so that an error can still set the status.
             int at = reader.read(from, length, buffer);
-            OutboundBody out = call.answer();
+            OutboundBody out = call.respond();
             out.write(buffer.flip());
             while (at < length) {
                 int sent = at;
@@ -131,11 +131,11 @@ public final class ChunkService implements NodeCall.Service {
         }
     }
 
-    private static byte[] text(List<String> lines) {
+    private static byte[] joinLines(List<String> lines) {
         return lines.stream().map(line -> line + "\n").collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8);
     }
 
-    private static String line(StoredChunk chunk) {
+    private static String formatListEntry(StoredChunk chunk) {
         return chunk.id() + " " + chunk.length() + " " + chunk.sealed().toEpochMilli();
     }
 

@@ -68,7 +68,7 @@ public interface ChunkVolume extends AutoCloseable {
     ChunkReader open(ChunkId chunk, ChunkDigest expected) throws ChunkException;
 
     /** Opens a chunk for a one-time read that bypasses the page cache, so that it evicts no client data. */
-    default ChunkReader openOnce(ChunkId chunk, ChunkDigest expected) throws ChunkException {
+    default ChunkReader openUncached(ChunkId chunk, ChunkDigest expected) throws ChunkException {
         return open(chunk, expected);
     }
 

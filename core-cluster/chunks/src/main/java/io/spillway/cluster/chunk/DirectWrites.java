@@ -16,9 +16,9 @@ import java.util.concurrent.CompletableFuture;
 final class DirectWrites {
     private static final int BLOCK = BlockChecksums.BLOCK_BYTES;
     /** 1 MiB: below it, system calls and interrupts cost more than the bytes. */
-    private static final int LEAST_BLOCKS = 4;
+    private static final int MIN_BLOCKS_PER_WRITE = 4;
     /** 4 MiB: a hard disk writes this much for longer than it seeks. */
-    private static final int MOST_BLOCKS = 16;
+    private static final int MAX_BLOCKS_PER_WRITE = 16;
     /**
      * All volumes share these buffers, which take at most a sixteenth of the heap's size and are allocated on first
      * use. Writers that get none use the page cache.
@@ -30,7 +30,7 @@ final class DirectWrites {
     private final DiskThreads threads;
     private final Path path;
     private final List<ByteBuffer> queued = new ArrayList<>();
-    private long queuedAt;
+    private long queuedOffset;
     private CompletableFuture<?> running = CompletableFuture.completedFuture(0);
 
     DirectWrites(Disk disk, DiskThreads threads, Path path) {
@@ -46,16 +46,16 @@ final class DirectWrites {
      */
     boolean offer(long offset, ByteBuffer bytes) throws IOException {
         Optional<ByteBuffer> buffer = offset % BLOCK == 0 && bytes.remaining() == BLOCK
-                ? BUFFERS.takeIfFree()
+                ? BUFFERS.tryBorrow()
                 : Optional.empty();
         if (buffer.isEmpty()) {
             return false;
         }
         if (queued.isEmpty()) {
-            queuedAt = offset;
+            queuedOffset = offset;
         }
         queued.add(buffer.get().put(bytes).flip());
-        if (queued.size() >= (running.isDone() ? LEAST_BLOCKS : MOST_BLOCKS)) {
+        if (queued.size() >= (running.isDone() ? MIN_BLOCKS_PER_WRITE : MAX_BLOCKS_PER_WRITE)) {
             var _ = DiskThreads.await(running);
             running = threads.start(takeQueued());
         }
@@ -76,14 +76,14 @@ final class DirectWrites {
 
     private DiskThreads.Call<?> takeQueued() {
         ByteBuffer[] blocks = queued.toArray(ByteBuffer[]::new);
-        long offset = queuedAt;
+        long offset = queuedOffset;
         queued.clear();
         return () -> {
             try {
                 disk.writeDirectly(path, offset, blocks);
                 return offset;
             } finally {
-                Arrays.stream(blocks).forEach(BUFFERS::give);
+                Arrays.stream(blocks).forEach(BUFFERS::release);
             }
         };
     }
@@ -94,7 +94,7 @@ final class DirectWrites {
 
     /** Drops the blocks that wait. A running write returns its own buffers. */
     void discard() {
-        queued.forEach(BUFFERS::give);
+        queued.forEach(BUFFERS::release);
         queued.clear();
     }
 }

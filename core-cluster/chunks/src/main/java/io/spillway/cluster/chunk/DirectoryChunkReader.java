@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
-import io.spillway.cluster.api.object.ObjectContent.FileStretch;
+import io.spillway.cluster.api.object.ObjectContent.VerifiedRegion;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
 import org.jspecify.annotations.Nullable;
 
@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class DirectoryChunkReader implements ChunkReader {
     private static final int BLOCK = BlockChecksums.BLOCK_BYTES;
 
-    private static final Set<OpenOption> PLAIN = Set.of(StandardOpenOption.READ);
-    private static final Set<OpenOption> DIRECT = SystemDisk.direct(StandardOpenOption.READ);
+    private static final Set<OpenOption> BUFFERED_READ = Set.of(StandardOpenOption.READ);
+    private static final Set<OpenOption> DIRECT_READ = SystemDisk.direct(StandardOpenOption.READ);
 
     private final DirectoryChunkVolume volume;
     private final ChunkId chunk;
@@ -28,18 +28,18 @@ final class DirectoryChunkReader implements ChunkReader {
     private final FileChannel file;
     private final PageCache cache;
     /** The block last read for a caller whose buffer could not take it whole. */
-    private @Nullable ByteBuffer held;
-    private int heldBlock = -1;
-    private @Nullable SentFile sent;
+    private @Nullable ByteBuffer cachedBytes;
+    private int cachedBlock = -1;
+    private @Nullable ZeroCopyFile sharedFile;
 
     /** Whether reads use the page cache. Direct reads need whole pages and page-aligned buffers. */
     enum PageCache {
         USED, PASSED;
 
         /** Probes whether the file's file system supports direct I/O. */
-        static PageCache passedIfPossible(Path file) {
-            try (FileChannel channel = FileChannel.open(file, DIRECT)) {
-                return channel.read(ByteBuffer.allocate(BlockBuffers.PAGE), 0) > 0 ? PASSED : USED;
+        static PageCache bypassIfSupported(Path file) {
+            try (FileChannel channel = FileChannel.open(file, DIRECT_READ)) {
+                return channel.read(ByteBuffer.allocate(BlockBuffers.PAGE_BYTES), 0) > 0 ? PASSED : USED;
             } catch (IOException | UnsupportedOperationException _) {
                 return USED;
             }
@@ -54,11 +54,11 @@ final class DirectoryChunkReader implements ChunkReader {
         this.expected = expected;
         try {
             file = volume.threads().call(
-                    () -> FileChannel.open(volume.folders().sealed(chunk), cache == PageCache.USED ? PLAIN : DIRECT));
+                    () -> FileChannel.open(volume.folders().sealedPath(chunk), cache == PageCache.USED ? BUFFERED_READ : DIRECT_READ));
         } catch (NoSuchFileException _) {
             throw new ChunkException.NoSuchChunk(volume.id(), chunk);
         } catch (IOException e) {
-            throw volume.gate().failed("opening chunk " + chunk, e);
+            throw volume.gate().translateError("opening chunk " + chunk, e);
         }
     }
 
@@ -71,14 +71,14 @@ final class DirectoryChunkReader implements ChunkReader {
         int block = (int) (offset / BLOCK);
         if (cache == PageCache.USED && offset % BLOCK == 0 && target.isDirect()
                 && target.remaining() >= lengthOf(block)) {
-            return readStraight(block, wanted, target);
+            return readIntoTarget(block, wanted, target);
         }
         if (cache == PageCache.PASSED && offset % BLOCK == 0 && target.isDirect()
-                && target.remaining() >= pagesOf(block)
-                && target.alignmentOffset(target.position(), BlockBuffers.PAGE) == 0) {
+                && target.remaining() >= alignedLength(block)
+                && target.alignmentOffset(target.position(), BlockBuffers.PAGE_BYTES) == 0) {
             ByteBuffer pages = target.slice();
             fillPages(pages, block);
-            check(block, pages.flip());
+            verifyBlock(block, pages.flip());
             int read = Math.min(wanted, lengthOf(block));
             target.position(target.position() + read);
             return read;
@@ -87,14 +87,14 @@ final class DirectoryChunkReader implements ChunkReader {
     }
 
     @Override
-    public Optional<FileStretch> stretch(long offset, int wanted) throws ChunkException {
+    public Optional<VerifiedRegion> stretch(long offset, int wanted) throws ChunkException {
         if (offset < 0 || wanted < 1 || offset + wanted > expected.length()) {
             throw new IllegalArgumentException(
                     wanted + " bytes at " + offset + " of a chunk of " + expected.length());
         }
         int block = (int) (offset / BLOCK);
         int from = (int) (offset % BLOCK);
-        Optional<SentFile> open = cache == PageCache.USED ? openToSend() : Optional.empty();
+        Optional<ZeroCopyFile> open = cache == PageCache.USED ? openToSend() : Optional.empty();
         if (open.isEmpty() || !checkInPlace(block)) {
             return Optional.empty();
         }
@@ -105,12 +105,12 @@ final class DirectoryChunkReader implements ChunkReader {
      * Opens the file for zero-copy sending. Returns empty if it was deleted or descriptors ran out; ordinary reads
      * still work.
      */
-    private Optional<SentFile> openToSend() {
+    private Optional<ZeroCopyFile> openToSend() {
         try {
-            if (sent == null) {
-                sent = new SentFile(volume.folders().sealed(chunk));
+            if (sharedFile == null) {
+                sharedFile = new ZeroCopyFile(volume.folders().sealedPath(chunk));
             }
-            return Optional.of(sent);
+            return Optional.of(sharedFile);
         } catch (IOException _) {
             return Optional.empty();
         }
@@ -118,21 +118,21 @@ final class DirectoryChunkReader implements ChunkReader {
 
     /** Compares a block's checksum by way of a pooled buffer; false if there is no buffer to be had. */
     private boolean checkInPlace(int block) throws ChunkException {
-        Optional<ByteBuffer> buffer = volume.readBuffers().takeIfFree();
+        Optional<ByteBuffer> buffer = volume.readBuffers().tryBorrow();
         if (buffer.isEmpty()) {
             return false;
         }
         try {
             ByteBuffer bytes = buffer.get().limit(lengthOf(block));
             fill(bytes, (long) block * BLOCK);
-            check(block, bytes.flip());
+            verifyBlock(block, bytes.flip());
             return true;
         } finally {
-            volume.readBuffers().give(buffer.get());
+            volume.readBuffers().release(buffer.get());
         }
     }
 
-    private int readStraight(int first, int wanted, ByteBuffer target) throws ChunkException {
+    private int readIntoTarget(int first, int wanted, ByteBuffer target) throws ChunkException {
         int end = first;
         int bytes = 0;
         while (bytes < wanted && bytes + lengthOf(end) <= target.remaining()) {
@@ -141,7 +141,7 @@ final class DirectoryChunkReader implements ChunkReader {
         ByteBuffer blocks = target.slice(target.position(), bytes);
         fill(blocks, (long) first * BLOCK);
         for (int block = first; block < end; block++) {
-            check(block, blocks.slice((block - first) * BLOCK, lengthOf(block)));
+            verifyBlock(block, blocks.slice((block - first) * BLOCK, lengthOf(block)));
         }
         int read = Math.min(bytes, wanted);
         target.position(target.position() + read);
@@ -149,43 +149,43 @@ final class DirectoryChunkReader implements ChunkReader {
     }
 
     private int readThroughBlock(int block, int from, int wanted, ByteBuffer target) throws ChunkException {
-        ByteBuffer bytes = hold(block);
+        ByteBuffer bytes = loadBlock(block);
         int read = Math.min(Math.min(wanted, lengthOf(block) - from), target.remaining());
         target.put(bytes.slice(from, read));
         return read;
     }
 
-    private ByteBuffer hold(int block) throws ChunkException {
-        if (held == null) {
-            held = volume.readBuffers().take().orElseThrow(ChunkException.TooManyReads::new);
+    private ByteBuffer loadBlock(int block) throws ChunkException {
+        if (cachedBytes == null) {
+            cachedBytes = volume.readBuffers().borrow().orElseThrow(ChunkException.TooManyReads::new);
         }
-        if (heldBlock != block) {
-            heldBlock = -1;
+        if (cachedBlock != block) {
+            cachedBlock = -1;
             switch (cache) {
-                case USED -> fill(held.clear().limit(lengthOf(block)), (long) block * BLOCK);
-                case PASSED -> fillPages(held, block);
+                case USED -> fill(cachedBytes.clear().limit(lengthOf(block)), (long) block * BLOCK);
+                case PASSED -> fillPages(cachedBytes, block);
             }
-            check(block, held.flip());
-            heldBlock = block;
+            verifyBlock(block, cachedBytes.flip());
+            cachedBlock = block;
         }
-        return held;
+        return cachedBytes;
     }
 
     private void fillPages(ByteBuffer bytes, int block) throws ChunkException {
         int length = lengthOf(block);
         long offset = (long) block * BLOCK;
-        bytes.clear().limit(pagesOf(block));
+        bytes.clear().limit(alignedLength(block));
         try {
             while (bytes.position() < length) {
                 // Only the end of the file stops a read in the middle of a page.
-                if (bytes.position() % BlockBuffers.PAGE != 0 || readAt(bytes, offset + bytes.position()) < 0) {
+                if (bytes.position() % BlockBuffers.PAGE_BYTES != 0 || readAt(bytes, offset + bytes.position()) < 0) {
                     throw new ChunkException.CorruptChunk(volume.id(), chunk,
                             "it ends before byte " + (offset + length));
                 }
             }
             bytes.position(length);
         } catch (IOException e) {
-            throw volume.gate().failed("reading chunk " + chunk, e);
+            throw volume.gate().translateError("reading chunk " + chunk, e);
         }
     }
 
@@ -199,7 +199,7 @@ final class DirectoryChunkReader implements ChunkReader {
                 }
             }
         } catch (IOException e) {
-            throw volume.gate().failed("reading chunk " + chunk, e);
+            throw volume.gate().translateError("reading chunk " + chunk, e);
         }
     }
 
@@ -207,7 +207,7 @@ final class DirectoryChunkReader implements ChunkReader {
         return volume.threads().call(() -> file.read(bytes, offset));
     }
 
-    private void check(int block, ByteBuffer bytes) throws ChunkException {
+    private void verifyBlock(int block, ByteBuffer bytes) throws ChunkException {
         if (!expected.blocks().matches(block, bytes)) {
             throw corrupt(block);
         }
@@ -218,8 +218,8 @@ final class DirectoryChunkReader implements ChunkReader {
     }
 
     /** The block's length, rounded up to whole pages. */
-    private int pagesOf(int block) {
-        return Math.ceilDiv(lengthOf(block), BlockBuffers.PAGE) * BlockBuffers.PAGE;
+    private int alignedLength(int block) {
+        return Math.ceilDiv(lengthOf(block), BlockBuffers.PAGE_BYTES) * BlockBuffers.PAGE_BYTES;
     }
 
     private int lengthOf(int block) {
@@ -228,14 +228,14 @@ final class DirectoryChunkReader implements ChunkReader {
 
     @Override
     public void close() {
-        ByteBuffer buffer = held;
+        ByteBuffer buffer = cachedBytes;
         if (buffer != null) {
-            held = null;
-            volume.readBuffers().give(buffer);
+            cachedBytes = null;
+            volume.readBuffers().release(buffer);
         }
-        if (sent != null) {
-            sent.close();
-            sent = null;
+        if (sharedFile != null) {
+            sharedFile.close();
+            sharedFile = null;
         }
         try {
             file.close();

@@ -44,7 +44,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     /** One party for the volume and one for each writer, so that closing waits for those who still write. */
     private final Phaser writers = new Phaser(1);
     private final boolean syncKeepsName;
-    private final PageCache once;
+    private final PageCache uncachedReadMode;
     private final Optional<SharedSync> sharedSync;
 
     private DirectoryChunkVolume(Path root, VolumeIdentity identity, VolumeSettings settings, Disk disk)
@@ -58,13 +58,13 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         folders = new VolumeFolders(root, disk);
         syncKeepsName = disk.syncKeepsName(root);
         sharedSync = disk.maySyncFileSystem(root)
-                ? Optional.of(new SharedSync(disk, root, SharedSync.PAUSE))
+                ? Optional.of(new SharedSync(disk, root, SharedSync.GATHER_TIMEOUT))
                 : Optional.empty();
-        once = PageCache.passedIfPossible(root.resolve(VolumeIdentityFile.NAME));
+        uncachedReadMode = PageCache.bypassIfSupported(root.resolve(VolumeIdentityFile.NAME));
     }
 
     /** Returns whether the folder holds a volume of any cluster or node. */
-    public static boolean isAt(Path root) {
+    public static boolean existsAt(Path root) {
         return Files.exists(root.resolve(VolumeIdentityFile.NAME));
     }
 
@@ -78,14 +78,14 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     }
 
     static void initialise(Path root, VolumeIdentity identity, Disk disk) throws ChunkException.VolumeRefused {
-        if (isAt(root)) {
+        if (existsAt(root)) {
             throw new ChunkException.VolumeRefused("there is a volume at " + root + " already");
         }
         try {
             Files.createDirectories(root);
             VolumeFolders folders = new VolumeFolders(root, disk);
-            folders.make(root, disk);
-            AttributeProbe.run(root, folders.probe(), disk);
+            folders.createFolders(root, disk);
+            AttributeProbe.run(root, folders.probePath(), disk);
             VolumeIdentityFile.write(disk, root, identity);
         } catch (IOException e) {
             throw new ChunkException.VolumeRefused("cannot create a volume at " + root + ": " + e, e);
@@ -107,16 +107,16 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     static DirectoryChunkVolume open(Path root, VolumeOwner owner, VolumeSettings settings, Disk disk)
             throws ChunkException.VolumeRefused {
         VolumeIdentity identity = VolumeIdentityFile.read(root);
-        owner.require(root, identity);
+        owner.requireOwned(root, identity);
         try {
             DirectoryChunkVolume volume = new DirectoryChunkVolume(root,
                     new VolumeIdentity(owner.cluster(), owner.node(), identity.volume()), settings, disk);
             if (volume.gate.isReadOnly()) {
-                volume.gate.readOnly("mounted read-only");
+                volume.gate.markReadOnly("mounted read-only");
                 return volume;
             }
             volume.folders.sweepIncoming(disk);
-            AttributeProbe.run(root, volume.folders.probe(), disk);
+            AttributeProbe.run(root, volume.folders.probePath(), disk);
             return volume;
         } catch (IOException e) {
             throw new ChunkException.VolumeAbsent("volume " + identity.volume() + " at " + root + " cannot be used: "
@@ -147,7 +147,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     @Override
     public ChunkWriter create(ChunkId chunk, Urgency urgency) throws ChunkException {
         gate.requireWritable();
-        requireRoom();
+        requireFreeSpace();
         if (writers.register() < 0) {
             throw new ChunkException.VolumeFailed(id, "it is closed");
         }
@@ -165,13 +165,13 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     }
 
     @Override
-    public ChunkReader openOnce(ChunkId chunk, ChunkDigest expected) throws ChunkException {
-        return new DirectoryChunkReader(this, chunk, expected, once);
+    public ChunkReader openUncached(ChunkId chunk, ChunkDigest expected) throws ChunkException {
+        return new DirectoryChunkReader(this, chunk, expected, uncachedReadMode);
     }
 
     @Override
     public ChunkDescription describe(ChunkId chunk) throws ChunkException {
-        Path file = folders.sealed(chunk);
+        Path file = folders.sealedPath(chunk);
         try {
             return ChunkAttributes.decode(
                     threads.call(() -> SystemDisk.readAttribute(file, ChunkAttributes.DESCRIPTION)),
@@ -198,9 +198,9 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         Set<FolderSync> changed = new LinkedHashSet<>();
         for (ChunkId chunk : chunks) {
             try {
-                disk.delete(folders.sealed(chunk));
+                disk.delete(folders.sealedPath(chunk));
             } catch (IOException e) {
-                throw gate.failed("deleting chunk " + chunk, e);
+                throw gate.translateError("deleting chunk " + chunk, e);
             }
             changed.add(folders.syncOf(chunk));
         }
@@ -218,7 +218,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
         try {
             return threads.call(() -> folders.list(after, limit));
         } catch (IOException e) {
-            throw gate.failed("listing chunks", e);
+            throw gate.translateError("listing chunks", e);
         }
     }
 
@@ -250,25 +250,25 @@ public final class DirectoryChunkVolume implements ChunkVolume {
 
     /** Returns the chunk's path, for display to an operator. */
     public Path fileOf(ChunkId chunk) {
-        return folders.sealed(chunk);
+        return folders.sealedPath(chunk);
     }
 
-    void requireRoom() throws ChunkException {
+    void requireFreeSpace() throws ChunkException {
         try {
             long free = disk.freeBytes(root);
             if (free < settings.reserve()) {
                 throw new ChunkException.VolumeFull(id, free + " bytes are free, its reserve is " + settings.reserve());
             }
         } catch (IOException e) {
-            throw gate.failed("checking free space", e);
+            throw gate.translateError("checking free space", e);
         }
     }
 
-    void uninterrupted(UninterruptedCalls.Call call) throws ChunkException {
+    void runUninterruptibly(UninterruptedCalls.Call call) throws ChunkException {
         calls.run(call);
     }
 
-    void ended() {
+    void deregisterWriter() {
         writers.arriveAndDeregister();
     }
 
@@ -298,7 +298,7 @@ public final class DirectoryChunkVolume implements ChunkVolume {
     }
 
     boolean hasDirectIo() {
-        return once == PageCache.PASSED;
+        return uncachedReadMode == PageCache.PASSED;
     }
 
     boolean syncKeepsName() {

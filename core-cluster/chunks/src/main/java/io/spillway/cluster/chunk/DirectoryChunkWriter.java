@@ -17,7 +17,7 @@ import io.spillway.cluster.api.location.Location.ChunkId;
  */
 final class DirectoryChunkWriter implements ChunkWriter {
     /** A long write checks free space each time it has written this many bytes. */
-    private static final int ROOM_CHECK_BYTES = 4 << 20;
+    private static final int SPACE_CHECK_INTERVAL_BYTES = 4 << 20;
     /** A hard disk writes this much for longer than it seeks. */
     private static final int WRITEBACK_BYTES = 4 << 20;
 
@@ -35,12 +35,12 @@ final class DirectoryChunkWriter implements ChunkWriter {
         this.urgency = urgency;
         this.volume = volume;
         this.chunk = chunk;
-        unsealed = volume.folders().unsealed(chunk);
+        unsealed = volume.folders().unsealedPath(chunk);
         direct = new DirectWrites(volume.disk(), volume.threads(), unsealed);
         try {
             file = volume.threads().call(() -> volume.disk().create(unsealed));
         } catch (IOException e) {
-            throw volume.gate().failed("creating chunk " + chunk, e);
+            throw volume.gate().translateError("creating chunk " + chunk, e);
         }
     }
 
@@ -51,8 +51,8 @@ final class DirectoryChunkWriter implements ChunkWriter {
         if (length > ChunkVolume.MAX_CHUNK_BYTES) {
             throw new IllegalArgumentException("a chunk has at most " + ChunkVolume.MAX_CHUNK_BYTES + " bytes");
         }
-        if (before / ROOM_CHECK_BYTES != length / ROOM_CHECK_BYTES) {
-            volume.requireRoom();
+        if (before / SPACE_CHECK_INTERVAL_BYTES != length / SPACE_CHECK_INTERVAL_BYTES) {
+            volume.requireFreeSpace();
         }
         try {
             if (volume.hasDirectIo() && direct.offer(before, bytes)) {
@@ -77,7 +77,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
             throw new IllegalArgumentException(length + " bytes of chunk " + chunk + " were written, described are "
                     + description.digest().length());
         }
-        volume.uninterrupted(() -> sealNow(description));
+        volume.runUninterruptibly(() -> sealNow(description));
     }
 
     private void sealNow(ChunkDescription description) throws ChunkException {
@@ -87,16 +87,16 @@ final class DirectoryChunkWriter implements ChunkWriter {
         } catch (IOException e) {
             throw writeFailed(e);
         }
-        describe(description);
+        writeAttributes(description);
         try {
-            volume.disk().rename(unsealed, volume.folders().sealed(chunk));
+            volume.disk().rename(unsealed, volume.folders().sealedPath(chunk));
         } catch (IOException e) {
-            throw volume.gate().failed("renaming chunk " + chunk, e);
+            throw volume.gate().translateError("renaming chunk " + chunk, e);
         }
         sealed = true;
         sync();
         if (urgency == ChunkVolume.Urgency.BULK) {
-            CachedPages.drop(volume.folders().sealed(chunk));
+            CachedPages.drop(volume.folders().sealedPath(chunk));
         }
         if (volume.syncKeepsName()) {
             return;
@@ -111,7 +111,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
     /** Past the page cache, a disk's error comes from the write and not from the sync. It fences the volume all the same. */
     private ChunkException writeFailed(IOException e) {
         String step = "writing chunk " + chunk;
-        ChunkException failure = volume.gate().failed(step, e);
+        ChunkException failure = volume.gate().translateError(step, e);
         // Opening a file fails with a FileSystemException.
         return failure instanceof ChunkException.VolumeFailed && direct.hasFailed()
                 && !(e instanceof FileSystemException || e instanceof ClosedChannelException)
@@ -119,12 +119,12 @@ final class DirectoryChunkWriter implements ChunkWriter {
                         : failure;
     }
 
-    private void describe(ChunkDescription description) throws ChunkException {
+    private void writeAttributes(ChunkDescription description) throws ChunkException {
         try {
             volume.disk().writeAttribute(unsealed, ChunkAttributes.DESCRIPTION, ChunkAttributes.encode(description));
             volume.disk().writeAttribute(unsealed, ChunkAttributes.BLOCKS, description.digest().blocks().toBytes());
         } catch (IOException e) {
-            throw volume.gate().failed("writing the attributes of chunk " + chunk, e);
+            throw volume.gate().translateError("writing the attributes of chunk " + chunk, e);
         }
     }
 
@@ -132,7 +132,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
         try {
             Optional<SharedSync> shared = volume.sharedSync();
             if (shared.isPresent() && length < WRITEBACK_BYTES) {
-                shared.get().await(file, volume.folders().sealed(chunk), urgency);
+                shared.get().await(file, volume.folders().sealedPath(chunk), urgency);
             } else {
                 volume.disk().sync(file);
             }
@@ -155,7 +155,7 @@ final class DirectoryChunkWriter implements ChunkWriter {
             DirectoryChunkVolume.LOG.warn("Chunk {} was not sealed and is left at {} until the next start", chunk,
                     unsealed, e);
         } finally {
-            volume.ended();
+            volume.deregisterWriter();
         }
     }
 }

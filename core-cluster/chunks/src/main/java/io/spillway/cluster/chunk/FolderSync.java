@@ -19,8 +19,8 @@ final class FolderSync {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition ended = lock.newCondition();
     /** The error recorded if a sync throws an unchecked exception. It is preallocated because every sync needs it. */
-    private final IOException notEnded = new IOException("the sync did not end");
-    private long begun;
+    private final IOException abortedError = new IOException("the sync did not end");
+    private long syncsStarted;
     private boolean running;
     private @Nullable IOException failure;
 
@@ -36,11 +36,11 @@ final class FolderSync {
     void await() throws IOException {
         lock.lock();
         try {
-            long mine = begun + 1;
-            while (running && begun <= mine) {
+            long mine = syncsStarted + 1;
+            while (running && syncsStarted <= mine) {
                 ended.awaitUninterruptibly();
             }
-            if (begun < mine && failure == null) {
+            if (syncsStarted < mine && failure == null) {
                 run();
             }
             if (failure != null) {
@@ -52,10 +52,10 @@ final class FolderSync {
     }
 
     private void run() {
-        begun++;
+        syncsStarted++;
         running = true;
         lock.unlock();
-        IOException error = notEnded;
+        IOException error = abortedError;
         try {
             disk.syncFolder(folder);
             error = null;

@@ -16,18 +16,18 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class SharedSync {
     /** A sync of the file system takes about four flushes, so fewer files are synced one by one. */
-    static final int FEW = 4;
+    static final int MIN_BATCH_SIZE = 4;
     /** A batch of bulk writes stops gathering at this size. */
-    static final int ENOUGH = 96;
+    static final int FULL_BATCH_SIZE = 96;
     /** Bulk writers that pause for this long are taken to be all waiting here. */
-    static final Duration PAUSE = Duration.ofMillis(20);
+    static final Duration GATHER_TIMEOUT = Duration.ofMillis(20);
 
     private final Disk disk;
     private final Path root;
     private final Duration pause;
-    private final Semaphore alone = new Semaphore(FEW);
+    private final Semaphore singleSyncPermits = new Semaphore(MIN_BATCH_SIZE);
     /** Held while a batch gathers and syncs. */
-    private final ReentrantLock turn = new ReentrantLock();
+    private final ReentrantLock batchLock = new ReentrantLock();
     private Batch open = new Batch();
 
     private static final class Batch {
@@ -45,12 +45,12 @@ final class SharedSync {
 
     /** Returns when the file and its name are durable. Not for a thread that may be interrupted. */
     void await(FileChannel file, Path name, ChunkVolume.Urgency urgency) throws IOException {
-        if (urgency == ChunkVolume.Urgency.CLIENT && !turn.isLocked() && alone.tryAcquire()) {
+        if (urgency == ChunkVolume.Urgency.CLIENT && !batchLock.isLocked() && singleSyncPermits.tryAcquire()) {
             try {
                 disk.sync(file);
                 return;
             } finally {
-                alone.release();
+                singleSyncPermits.release();
             }
         }
         Batch batch;
@@ -59,22 +59,22 @@ final class SharedSync {
             batch = open;
             place = batch.size.incrementAndGet();
         }
-        if (urgency == ChunkVolume.Urgency.CLIENT || place >= ENOUGH) {
+        if (urgency == ChunkVolume.Urgency.CLIENT || place >= FULL_BATCH_SIZE) {
             batch.due.countDown();
         }
         if (place == 1) {
-            lead(batch, file);
+            syncBatch(batch, file);
         }
         if (!DiskThreads.await(batch.synced) || !disk.confirmWritten(name)) {
             disk.sync(file);
         }
     }
 
-    private void lead(Batch batch, FileChannel file) {
-        turn.lock();
+    private void syncBatch(Batch batch, FileChannel file) {
+        batchLock.lock();
         try {
             gather(batch);
-            boolean together = batch.size.get() >= FEW && disk.syncFileSystem(root);
+            boolean together = batch.size.get() >= MIN_BATCH_SIZE && disk.syncFileSystem(root);
             if (together) {
                 // Older kernels report success for a failed journal, and ext4 without one flushes before its last writes.
                 disk.sync(file);
@@ -83,11 +83,11 @@ final class SharedSync {
         } catch (IOException | RuntimeException | Error e) {
             batch.synced.completeExceptionally(e);
         } finally {
-            turn.unlock();
+            batchLock.unlock();
         }
     }
 
-    /** Each round needs a new member, so this takes at most {@link #ENOUGH} pauses. */
+    /** Each round needs a new member, so this takes at most {@link #FULL_BATCH_SIZE} pauses. */
     private void gather(Batch batch) {
         try {
             int before;

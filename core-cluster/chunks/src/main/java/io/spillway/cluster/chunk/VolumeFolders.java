@@ -44,7 +44,7 @@ final class VolumeFolders {
         }
     }
 
-    void make(Path root, Disk disk) throws IOException {
+    void createFolders(Path root, Disk disk) throws IOException {
         for (int i = 0; i < CHUNK_FOLDERS; i++) {
             Files.createDirectories(chunkFolder(i));
         }
@@ -56,15 +56,15 @@ final class VolumeFolders {
         disk.syncFolder(root);
     }
 
-    Path sealed(ChunkId chunk) {
+    Path sealedPath(ChunkId chunk) {
         return chunkFolder(folderOf(chunk)).resolve(chunk.value());
     }
 
-    Path unsealed(ChunkId chunk) {
+    Path unsealedPath(ChunkId chunk) {
         return incoming.resolve(chunk.value().substring(2, 3)).resolve(chunk.value());
     }
 
-    Path probe() {
+    Path probePath() {
         return incoming.resolve("probe");
     }
 
@@ -91,7 +91,7 @@ final class VolumeFolders {
         for (int i = after.map(VolumeFolders::folderOf).orElse(0); i < CHUNK_FOLDERS && page.size() < limit; i++) {
             List<String> names = known.folder() == i && known.after().equals(last)
                     ? known.names()
-                    : namesBehind(chunkFolder(i), last);
+                    : namesAfter(chunkFolder(i), last);
             for (int next = 0; next < names.size(); next++) {
                 if (page.size() == limit) {
                     remainder.set(new Remainder(i, page.getLast().id().value(), names.subList(next, names.size())));
@@ -103,7 +103,7 @@ final class VolumeFolders {
         return page;
     }
 
-    private static List<String> namesBehind(Path folder, String last) throws IOException {
+    private static List<String> namesAfter(Path folder, String last) throws IOException {
         List<String> names = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
             for (Path file : files) {

@@ -40,18 +40,18 @@ final class VolumeGate {
         }
     }
 
-    void readOnly(String reason) {
-        close(new VolumeStatus.State.ReadOnly(reason));
+    void markReadOnly(String reason) {
+        stopWrites(new VolumeStatus.State.ReadOnly(reason));
     }
 
     /** Fences the volume after a failed sync or direct write, which must never be retried. */
     ChunkException fence(String step, IOException cause) {
-        close(new VolumeStatus.State.Fenced(step + ": " + cause));
+        stopWrites(new VolumeStatus.State.Fenced(step + ": " + cause));
         return new ChunkException.VolumeFailed(volume, step, cause);
     }
 
     /** Stops writes. The first reason is kept, except that fencing overrides read-only. */
-    private void close(VolumeStatus.State reason) {
+    private void stopWrites(VolumeStatus.State reason) {
         VolumeStatus.State before = state.getAndUpdate(now -> switch (now) {
             case VolumeStatus.State.Serving _ -> reason;
             case VolumeStatus.State.ReadOnly _ -> reason instanceof VolumeStatus.State.Fenced ? reason : now;
@@ -63,7 +63,7 @@ final class VolumeGate {
     }
 
     /** Translates an I/O error other than a failed sync. */
-    ChunkException failed(String step, IOException cause) {
+    ChunkException translateError(String step, IOException cause) {
         if (cause instanceof ClosedByInterruptException) {
             return new ChunkException.VolumeFailed(volume, step + " was interrupted", cause);
         }
@@ -72,7 +72,7 @@ final class VolumeGate {
             return new ChunkException.VolumeFull(volume, step + ": " + cause.getMessage());
         }
         if (message.contains("read-only file system") || isReadOnly()) {
-            readOnly(step + ": " + cause.getMessage());
+            markReadOnly(step + ": " + cause.getMessage());
             return new ChunkException.VolumeReadOnly(volume, root.toString());
         }
         return new ChunkException.VolumeFailed(volume, step, cause);

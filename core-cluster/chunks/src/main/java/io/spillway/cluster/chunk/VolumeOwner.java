@@ -10,7 +10,7 @@ import io.spillway.cluster.api.name.VolumeId;
 /** Decides which volumes a node may open: its own, and those adopted from lost nodes of its cluster. */
 public record VolumeOwner(ClusterId cluster, NodeId node, Set<VolumeId> adopted) {
 
-    void require(Path root, VolumeIdentity identity) throws ChunkException.VolumeRefused {
+    void requireOwned(Path root, VolumeIdentity identity) throws ChunkException.VolumeRefused {
         if (!identity.cluster().equals(cluster)) {
             throw new ChunkException.VolumeRefused("the volume at " + root + " belongs to cluster " + identity.cluster()
                     + ", not to this one, " + cluster + "; configure this cluster's volumes");

@@ -41,27 +41,27 @@ import org.jspecify.annotations.Nullable;
  * their nodes' last reports. Scores fall at once and recover slowly, so a flapping service gets little traffic.
  */
 public final class Conscience {
-    public static final int MAX = 100;
+    public static final int MAX_SCORE = 100;
     /** The state of another node's volume while that node is silent. */
-    public static final VolumeStatus.State SILENT = new VolumeStatus.State.Fenced("its node does not answer");
+    public static final VolumeStatus.State NODE_UNREACHABLE = new VolumeStatus.State.Fenced("its node does not answer");
     /** A volume's file system is asked at most this often, since every write asks for scores. */
-    private static final Duration FRESH = Duration.ofSeconds(1);
-    private static final int MOST_DOUBTS = 1000;
+    private static final Duration SCORE_TTL = Duration.ofSeconds(1);
+    private static final int MAX_SUSPECTS = 1000;
 
     private final InstantSource clock;
-    private final List<ChunkVolume> own;
+    private final List<ChunkVolume> localVolumes;
     private final NodeFacts self;
     private final Scoring scoring;
     private volatile Set<VolumeId> lost;
     private volatile boolean recovered;
     private volatile Map<VolumeId, VolumeRecord> volumes;
     /** All nodes, including this one; empty on a standalone node. */
-    private volatile Map<NodeId, OtherNode> nodes = Map.of();
+    private volatile Map<NodeId, NodeHealth> nodes = Map.of();
     private volatile Map<String, Mark> marks = Map.of();
     /** Volumes that have been out of service for a while, though their node answers. */
-    private volatile Set<VolumeId> failed = Set.of();
-    private final Set<Doubt> doubts = ConcurrentHashMap.newKeySet();
-    private Instant asked = Instant.MIN;
+    private volatile Set<VolumeId> failedVolumes = Set.of();
+    private final Set<SuspectMetachunk> suspects = ConcurrentHashMap.newKeySet();
+    private Instant refreshedAt = Instant.MIN;
     private List<VolumeScore> scores = List.of();
     private Map<VolumeId, VolumeScore> scoresById = Map.of();
     private List<NodeScore> nodeScores = List.of();
@@ -76,7 +76,7 @@ public final class Conscience {
         this.self = self;
         this.scoring = scoring;
         this.lost = Set.copyOf(lost);
-        this.own = List.copyOf(volumes);
+        this.localVolumes = List.copyOf(volumes);
         Map<VolumeId, VolumeRecord> records = new LinkedHashMap<>();
         for (ChunkVolume volume : volumes) {
             if (records.put(volume.id(), new VolumeRecord(volume)) != null) {
@@ -91,10 +91,10 @@ public final class Conscience {
      *
      * @param facts its last report; empty if there has been none since this node started
      * @param behind its lag in log entries
-     * @param answers whether it reported in the last few seconds
-     * @param isAway whether it has been unreachable for so long that its replicas are rebuilt
+     * @param isResponsive whether it reported in the last few seconds
+     * @param isOffline whether it has been unreachable for so long that its replicas are rebuilt
      */
-    public record OtherNode(Optional<NodeFacts> facts, long behind, boolean answers, boolean isAway) {}
+    public record NodeHealth(Optional<NodeFacts> facts, long behind, boolean isResponsive, boolean isOffline) {}
 
     /**
      * Updates the known nodes and remote volumes.
@@ -103,9 +103,9 @@ public final class Conscience {
      * @param all all nodes, including this one
      */
     @SuppressWarnings("ReferenceEquality") // a new connection to a volume starts a new record
-    public synchronized void others(Collection<? extends ChunkVolume> others, Map<NodeId, OtherNode> all) {
+    public synchronized void updatePeers(Collection<? extends ChunkVolume> others, Map<NodeId, NodeHealth> all) {
         Map<VolumeId, VolumeRecord> records = new LinkedHashMap<>();
-        for (ChunkVolume volume : Stream.concat(own.stream(), others.stream()).toList()) {
+        for (ChunkVolume volume : Stream.concat(localVolumes.stream(), others.stream()).toList()) {
             VolumeRecord known = volumes.get(volume.id());
             records.put(volume.id(), known != null && known.volume == volume ? known : new VolumeRecord(volume));
         }
@@ -117,16 +117,16 @@ public final class Conscience {
     /** Returns the status that this node reports to its peers. */
     public NodeFacts facts() {
         Map<VolumeId, VolumeStatus> states = new HashMap<>();
-        own.forEach(volume -> states.put(volume.id(), volume.status()));
-        return self.now(
+        localVolumes.forEach(volume -> states.put(volume.id(), volume.status()));
+        return self.withStatus(
                 ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
-                        ? Math.clamp(Math.round(MAX * system.getCpuLoad()), 0, MAX)
+                        ? Math.clamp(Math.round(MAX_SCORE * system.getCpuLoad()), 0, MAX_SCORE)
                         : 0,
                 states);
     }
 
     /** Replaces the operators' marks, which are keyed by node or volume ID. */
-    public synchronized void marked(Map<String, Mark> now) {
+    public synchronized void setMarks(Map<String, Mark> now) {
         if (!marks.equals(now)) {
             marks = Map.copyOf(now);
             refresh(clock.instant());
@@ -143,55 +143,55 @@ public final class Conscience {
      * recovered cluster, which may be missing some.
      */
     public boolean hasOneVolume() {
-        return nodes() == 1 && volumes.size() == 1 && self.absent().isEmpty() && (nodes.isEmpty() || !recovered);
+        return nodeCount() == 1 && volumes.size() == 1 && self.absent().isEmpty() && (nodes.isEmpty() || !recovered);
     }
 
     /** Returns the number of nodes, including offline ones. */
-    public int nodes() {
+    public int nodeCount() {
         return Math.max(1, nodes.size());
     }
 
     /** Whether a node does not answer, or has not answered yet since this one was started, and may do so in a moment. */
-    public boolean missesNode() {
-        return nodes.values().stream().anyMatch(node -> !node.isAway && (!node.answers || node.facts.isEmpty()));
+    public boolean hasUnresponsiveNode() {
+        return nodes.values().stream().anyMatch(node -> !node.isOffline && (!node.isResponsive || node.facts.isEmpty()));
     }
 
-    /** Whether a node has just fallen silent. Its volumes show that before {@link #others} reports it. */
+    /** Whether a node has just fallen silent. Its volumes show that before {@link #updatePeers} reports it. */
     public boolean hasJustLostNode() {
         return scores().stream()
-                .anyMatch(score -> score.status().state().equals(SILENT) && reaches(score.volume().node()));
+                .anyMatch(score -> score.status().state().equals(NODE_UNREACHABLE) && isReachable(score.volume().node()));
     }
 
     /** Whether a node has answered in the last seconds, or is not known here. */
-    public boolean reaches(NodeId node) {
-        OtherNode known = nodes.get(node);
-        return known == null || known.answers;
+    public boolean isReachable(NodeId node) {
+        NodeHealth known = nodes.get(node);
+        return known == null || known.isResponsive;
     }
 
     /** Returns whether a node has been removed from the cluster. */
-    public boolean isGone(NodeId node) {
+    public boolean isRemoved(NodeId node) {
         return !nodes.isEmpty() && !nodes.containsKey(node);
     }
 
     /** A file with the node that has its volume now. Rows keep naming a lost node after another one has adopted its volume. */
-    public ChunkReplica located(ChunkReplica file) {
+    public ChunkReplica withCurrentNode(ChunkReplica file) {
         VolumeRecord record = volumes.get(file.volume());
         return record == null || record.volume.node().equals(file.node())
                 ? file
                 : new ChunkReplica(file.chunk(), record.volume.node(), file.volume(), file.fragment());
     }
 
-    public List<ChunkReplica> located(List<ChunkReplica> files) {
-        return files.stream().map(this::located).toList();
+    public List<ChunkReplica> withCurrentNode(List<ChunkReplica> files) {
+        return files.stream().map(this::withCurrentNode).toList();
     }
 
     /** Returns whether a replica counts towards redundancy: its node and volume are online, or were until recently. */
     public boolean isGood(ChunkReplica stored) {
-        ChunkReplica replica = located(stored);
-        OtherNode node = nodes.get(replica.node());
-        return replica.isMade() && !isGone(replica.node()) && (node == null || !node.isAway)
-                && !(mark(replica.volume()).orElse(null) instanceof Mark.Lost) && !failed.contains(replica.volume())
-                && (volumes.containsKey(replica.volume()) || isUnheard(replica.node(), node));
+        ChunkReplica replica = withCurrentNode(stored);
+        NodeHealth node = nodes.get(replica.node());
+        return replica.isMade() && !isRemoved(replica.node()) && (node == null || !node.isOffline)
+                && !(mark(replica.volume()).orElse(null) instanceof Mark.Lost) && !failedVolumes.contains(replica.volume())
+                && (volumes.containsKey(replica.volume()) || hasNotReported(replica.node(), node));
     }
 
     /**
@@ -199,11 +199,11 @@ public final class Conscience {
      * absent.
      */
     public boolean mayReturn(ChunkReplica stored) {
-        ChunkReplica replica = located(stored);
-        OtherNode node = nodes.get(replica.node());
-        NodeFacts facts = node == null ? self : node.facts.orElse(NodeFacts.NOTHING);
-        return replica.isMade() && !isGone(replica.node()) && !isLost(replica.volume())
-                && (node != null && node.isAway || !facts.absent().isEmpty() || failed.contains(replica.volume()));
+        ChunkReplica replica = withCurrentNode(stored);
+        NodeHealth node = nodes.get(replica.node());
+        NodeFacts facts = node == null ? self : node.facts.orElse(NodeFacts.UNKNOWN);
+        return replica.isMade() && !isRemoved(replica.node()) && !isLost(replica.volume())
+                && (node != null && node.isOffline || !facts.absent().isEmpty() || failedVolumes.contains(replica.volume()));
     }
 
     /** Whether a copy's volume is known, and not fenced. */
@@ -213,36 +213,36 @@ public final class Conscience {
     }
 
     /** Returns whether a peer has not reported its volumes yet. */
-    private boolean isUnheard(NodeId id, @Nullable OtherNode node) {
-        return node != null && node.facts.isEmpty() && own.stream().noneMatch(one -> one.node().equals(id));
+    private boolean hasNotReported(NodeId id, @Nullable NodeHealth node) {
+        return node != null && node.facts.isEmpty() && localVolumes.stream().noneMatch(one -> one.node().equals(id));
     }
 
     /** Returns whether a replica's volume or node is draining. */
-    public boolean isLeaving(ChunkReplica replica) {
-        return Stream.of(mark(replica.volume()), mark(located(replica).node())).flatMap(Optional::stream)
+    public boolean isDraining(ChunkReplica replica) {
+        return Stream.of(mark(replica.volume()), mark(withCurrentNode(replica).node())).flatMap(Optional::stream)
                 .anyMatch(Mark.Draining.class::isInstance);
     }
 
     /** Returns a text that changes whenever replicas may need rebuilding or moving. */
-    public String state() {
+    public String topologyFingerprint() {
         List<VolumeScore> _ = scores();
         return nodes.keySet().stream().map(NodeId::toString).sorted().toList() + " without "
-                + nodes.entrySet().stream().filter(node -> node.getValue().isAway).map(node -> node.getKey().toString())
+                + nodes.entrySet().stream().filter(node -> node.getValue().isOffline).map(node -> node.getKey().toString())
                         .sorted().toList()
                 + " on " + volumes.keySet().stream().map(VolumeId::toString).sorted().toList() + " but "
-                + failed.stream().map(VolumeId::toString).sorted().toList()
+                + failedVolumes.stream().map(VolumeId::toString).sorted().toList()
                 + marks.entrySet().stream().filter(mark -> !(mark.getValue() instanceof Mark.Locked))
                         .map(Object::toString).sorted().toList();
     }
 
-    public List<ChunkVolume> own() {
-        return own;
+    public List<ChunkVolume> localVolumes() {
+        return localVolumes;
     }
 
     /** How many chunks a job should write at once, to keep this node's disks busy and share their syncs. Each takes a block of memory, or a few. */
-    public int bulkWrites() {
-        int wanted = Math.max(8 * own().size(),
-                own().stream().anyMatch(ChunkVolume::sharesSyncs) ? ChunkVolume.BULK_WRITES : 0);
+    public int bulkWriteConcurrency() {
+        int wanted = Math.max(8 * localVolumes().size(),
+                localVolumes().stream().anyMatch(ChunkVolume::sharesSyncs) ? ChunkVolume.BULK_WRITES : 0);
         long heap = Runtime.getRuntime().maxMemory();
         return Math.clamp(heap < 256 << 20 ? 0 : Math.min(wanted, heap >> 21), 16, 512);
     }
@@ -268,23 +268,23 @@ public final class Conscience {
         }
         Map<VolumeId, Integer> order = new HashMap<>();
         replicas.forEach(replica -> order.put(replica.volume(), scoreOf(replica.volume())
-                .map(score -> isThisNode(score.volume().node()) ? -MAX - 1 : -score.reading()).orElse(1)));
+                .map(score -> isThisNode(score.volume().node()) ? -MAX_SCORE - 1 : -score.readScore()).orElse(1)));
         return replicas.stream().sorted(Comparator.comparing(replica -> order.getOrDefault(replica.volume(), 1)))
                 .toList();
     }
 
     /** Whether nothing will ever be read from this volume again: it was given up, or its node was restored without it. */
     public boolean isLost(VolumeId id) {
-        return wentBeforeRestore(id) || mark(id).orElse(null) instanceof Mark.Lost;
+        return wasLostInRestore(id) || mark(id).orElse(null) instanceof Mark.Lost;
     }
 
     /** Sets the volumes that the last restore did not find. */
-    public void restoredWithout(Set<VolumeId> missing) {
+    public void setLostInRestore(Set<VolumeId> missing) {
         lost = Set.copyOf(missing);
         recovered = true;
     }
 
-    private boolean wentBeforeRestore(VolumeId id) {
+    private boolean wasLostInRestore(VolumeId id) {
         return lost.contains(id) && !volumes.containsKey(id);
     }
 
@@ -294,7 +294,7 @@ public final class Conscience {
      */
     public boolean areAllLost(List<ChunkReplica> replicas) {
         return !new Location.Local(replicas)
-                .survivesOn(copy -> isGood(copy) || mayReturn(copy) || wentBeforeRestore(copy.volume()));
+                .survivesOn(copy -> isGood(copy) || mayReturn(copy) || wasLostInRestore(copy.volume()));
     }
 
     /** Returns whether the location's only data was on lost volumes, or was inline and not restored. */
@@ -313,7 +313,7 @@ public final class Conscience {
     /** Returns all volumes' scores, at most one second old. */
     public synchronized List<VolumeScore> scores() {
         Instant now = clock.instant();
-        if (Duration.between(asked, now).compareTo(FRESH) >= 0) {
+        if (Duration.between(refreshedAt, now).compareTo(SCORE_TTL) >= 0) {
             refresh(now);
         }
         return scores;
@@ -326,7 +326,7 @@ public final class Conscience {
     }
 
     public boolean isThisNode(NodeId node) {
-        return !own.isEmpty() && own.getFirst().node().equals(node);
+        return !localVolumes.isEmpty() && localVolumes.getFirst().node().equals(node);
     }
 
     /** Returns all nodes' scores, at most one second old. */
@@ -336,15 +336,15 @@ public final class Conscience {
     }
 
     /** Takes note of a damaged chunk or a failed access, which lowers the volume's score for a while. */
-    public synchronized void report(VolumeId id, VolumeFault fault) {
+    public synchronized void reportFault(VolumeId id, VolumeFault fault) {
         Instant now = clock.instant();
-        Optional.ofNullable(volumes.get(id)).ifPresent(volume -> volume.note(fault, now));
+        Optional.ofNullable(volumes.get(id)).ifPresent(volume -> volume.recordFault(fault, now));
         refresh(now);
     }
 
     /** Returns whether every node has reported its volumes or is long offline. */
-    public boolean isComplete() {
-        return nodes.values().stream().allMatch(node -> node.facts.isPresent() || node.isAway);
+    public boolean haveAllNodesReported() {
+        return nodes.values().stream().allMatch(node -> node.facts.isPresent() || node.isOffline);
     }
 
     /**
@@ -352,7 +352,7 @@ public final class Conscience {
      *
      * @param owner the version's ID
      */
-    public record Doubt(ContainerRef container, String owner, int index) {
+    public record SuspectMetachunk(ContainerRef container, String owner, int index) {
         /**
          * Used as an index, this means that the version fails authentication although its checksums match. No scrub can
          * confirm or clear that.
@@ -361,24 +361,24 @@ public final class Conscience {
     }
 
     /** Queues a metachunk for prompt verification. If the queue is full, the next scrub finds the damage. */
-    public void doubt(Doubt doubt) {
-        if (doubts.size() < MOST_DOUBTS) {
-            doubts.add(doubt);
+    public void reportSuspect(SuspectMetachunk suspect) {
+        if (suspects.size() < MAX_SUSPECTS) {
+            suspects.add(suspect);
         }
     }
 
     /** Removes and returns the queued suspect metachunks. */
-    public List<Doubt> doubts() {
-        List<Doubt> all = List.copyOf(doubts);
-        doubts.removeAll(all);
+    public List<SuspectMetachunk> drainSuspects() {
+        List<SuspectMetachunk> all = List.copyOf(suspects);
+        suspects.removeAll(all);
         return all;
     }
 
     private void refresh(Instant now) {
         Map<NodeId, NodeScore> byNode = new LinkedHashMap<>();
         if (nodes.isEmpty()) {
-            own.stream().findFirst().map(ChunkVolume::node).ifPresent(id -> byNode.put(id,
-                    score(id, new OtherNode(Optional.of(scoring.isUsual() ? self : facts()), 0, true, false))));
+            localVolumes.stream().findFirst().map(ChunkVolume::node).ifPresent(id -> byNode.put(id,
+                    score(id, new NodeHealth(Optional.of(scoring.isDefault() ? self : facts()), 0, true, false))));
         }
         nodes.forEach((id, node) -> byNode.put(id, score(id, node)));
         List<VolumeScore> fresh = new ArrayList<>();
@@ -386,24 +386,24 @@ public final class Conscience {
                 .ifPresent(node -> fresh.add(record.score(node, mark(record.volume.id()), scoring, now))));
         scores = List.copyOf(fresh);
         scoresById = fresh.stream().collect(Collectors.toMap(score -> score.volume().id(), score -> score));
-        failed = volumes.values().stream().filter(record -> record.hasFailed).map(record -> record.volume.id())
+        failedVolumes = volumes.values().stream().filter(record -> record.hasFailed).map(record -> record.volume.id())
                 .collect(Collectors.toUnmodifiableSet());
         nodeScores = List.copyOf(byNode.values());
-        asked = now;
+        refreshedAt = now;
     }
 
-    private NodeScore score(NodeId id, OtherNode node) {
-        NodeFacts facts = node.facts.orElse(NodeFacts.NOTHING);
-        if (!node.answers) {
+    private NodeScore score(NodeId id, NodeHealth node) {
+        NodeFacts facts = node.facts.orElse(NodeFacts.UNKNOWN);
+        if (!node.isResponsive) {
             return new NodeScore(id, facts, 0, 0, true,
-                    node.isAway ? "unreachable, and its replicas are being rebuilt" : "does not answer");
+                    node.isOffline ? "unreachable, and its replicas are being rebuilt" : "does not answer");
         }
         Statistics statistics = new Statistics(0, 0, node.behind, facts, Set.of());
         Optional<Mark> mark = mark(id);
         return new NodeScore(id, facts,
-                Math.min(scoring.of(Score.NODE_WRITE, statistics), mark.map(Mark::mostForWriting).orElse(MAX)),
-                Math.min(scoring.of(Score.NODE_READ, statistics), mark.map(Mark::mostForReading).orElse(MAX)), false,
-                mark.map(Mark::words).orElse(node.behind > 0 ? node.behind + " entries behind" : "online"));
+                Math.min(scoring.evaluate(Score.NODE_WRITE, statistics), mark.map(Mark::maxWriteScore).orElse(MAX_SCORE)),
+                Math.min(scoring.evaluate(Score.NODE_READ, statistics), mark.map(Mark::maxReadScore).orElse(MAX_SCORE)), false,
+                mark.map(Mark::displayText).orElse(node.behind > 0 ? node.behind + " entries behind" : "online"));
     }
 
     /** A kind of error seen while using a volume. */
@@ -413,28 +413,28 @@ public final class Conscience {
 
     /** One volume's fault history and recovering score. */
     private static final class VolumeRecord {
-        private static final Duration MEMORY = Duration.ofMinutes(10);
+        private static final Duration FAULT_WINDOW = Duration.ofMinutes(10);
         /** Further faults do not lower the score, so older ones are dropped. */
-        private static final int KEPT_FAULTS = 5;
+        private static final int MAX_RECENT_FAULTS = 5;
         /** At this rate, a volume's score recovers from a fault in about twenty seconds. */
-        private static final int RISE_A_SECOND = 5;
+        private static final int SCORE_RISE_PER_SECOND = 5;
         /** This allows time to reconnect a cable before the volume's replicas are rebuilt elsewhere. */
-        private static final Duration FAILED = Duration.ofMinutes(1);
+        private static final Duration REBUILD_DELAY = Duration.ofMinutes(1);
 
         private final ChunkVolume volume;
         private final Map<VolumeFault, Long> faults = new EnumMap<>(VolumeFault.class);
-        private final Deque<Instant> recent = new ArrayDeque<>();
-        private Instant lastFailure = Instant.EPOCH.minus(MEMORY);
-        private int last = MAX;
+        private final Deque<Instant> recentFaults = new ArrayDeque<>();
+        private Instant lastFailure = Instant.EPOCH.minus(FAULT_WINDOW);
+        private int lastScore = MAX_SCORE;
         private Instant since = Instant.MIN;
-        private @Nullable Instant fenced;
+        private @Nullable Instant fencedSince;
         private boolean hasFailed;
 
         VolumeRecord(ChunkVolume volume) {
             this.volume = volume;
         }
 
-        void note(VolumeFault fault, Instant now) {
+        void recordFault(VolumeFault fault, Instant now) {
             if (fault == VolumeFault.FAILED_ACCESS) {
                 // One dropped link fails all requests in flight, which says no more about the disk than one of them.
                 if (Duration.between(lastFailure, now).abs().toSeconds() < 1) {
@@ -443,71 +443,71 @@ public final class Conscience {
                 lastFailure = now;
             }
             faults.merge(fault, 1L, Long::sum);
-            recent.addLast(now);
-            if (recent.size() > KEPT_FAULTS) {
-                recent.removeFirst();
+            recentFaults.addLast(now);
+            if (recentFaults.size() > MAX_RECENT_FAULTS) {
+                recentFaults.removeFirst();
             }
         }
 
         VolumeScore score(NodeScore node, Optional<Mark> mark, Scoring scoring, Instant now) {
-            while (!recent.isEmpty() && Duration.between(recent.getFirst(), now).compareTo(MEMORY) > 0) {
-                recent.removeFirst();
+            while (!recentFaults.isEmpty() && Duration.between(recentFaults.getFirst(), now).compareTo(FAULT_WINDOW) > 0) {
+                recentFaults.removeFirst();
             }
             VolumeStatus status = volume.status();
             // The state of an unreachable node's volumes is unknown, and nodes have a longer grace period.
             if (!node.isSilent) {
-                fenced = status.state() instanceof VolumeStatus.State.Fenced
-                        ? Objects.requireNonNullElse(fenced, now)
+                fencedSince = status.state() instanceof VolumeStatus.State.Fenced
+                        ? Objects.requireNonNullElse(fencedSince, now)
                         : null;
-                hasFailed = fenced != null && !now.isBefore(fenced.plus(FAILED));
+                hasFailed = fencedSince != null && !now.isBefore(fencedSince.plus(REBUILD_DELAY));
             }
             Set<String> slots = node.facts.slots().getOrDefault(volume.id(), Set.of());
             boolean takes = status.state() instanceof VolumeStatus.State.Serving && status.freeBytes() > 0;
-            long free = status.totalBytes() == 0 ? 0 : MAX * status.freeBytes() / status.totalBytes();
-            Statistics statistics = new Statistics(free, recent.size(), 0, node.facts, slots);
+            long free = status.totalBytes() == 0 ? 0 : MAX_SCORE * status.freeBytes() / status.totalBytes();
+            Statistics statistics = new Statistics(free, recentFaults.size(), 0, node.facts, slots);
             int fit = takes
-                    ? Math.min(scoring.of(Score.VOLUME_WRITE, statistics),
-                            Math.min(node.writing, mark.map(Mark::mostForWriting).orElse(MAX)))
+                    ? Math.min(scoring.evaluate(Score.VOLUME_WRITE, statistics),
+                            Math.min(node.writeScore, mark.map(Mark::maxWriteScore).orElse(MAX_SCORE)))
                     : 0;
-            int reading = status.state() instanceof VolumeStatus.State.Fenced
+            int readScore = status.state() instanceof VolumeStatus.State.Fenced
                     ? 0
-                    : Math.min(scoring.of(Score.VOLUME_READ, statistics),
-                            Math.min(node.reading, mark.map(Mark::mostForReading).orElse(MAX)));
-            int score = risen(fit, now);
-            return new VolumeScore(volume, status, slots, node.facts, score, reading,
-                    why(node, mark, status, free) + (score < fit ? ", rising to " + fit : ""), faults);
+                    : Math.min(scoring.evaluate(Score.VOLUME_READ, statistics),
+                            Math.min(node.readScore, mark.map(Mark::maxReadScore).orElse(MAX_SCORE)));
+            int score = rampScore(fit, now);
+            return new VolumeScore(volume, status, slots, node.facts, score, readScore,
+                    explainScore(node, mark, status, free) + (score < fit ? ", rising to " + fit : ""), faults);
         }
 
-        private int risen(int fit, Instant now) {
-            if (fit <= last) {
-                last = fit;
+        private int rampScore(int fit, Instant now) {
+            if (fit <= lastScore) {
+                lastScore = fit;
                 since = now;
             } else {
-                long steps = RISE_A_SECOND * Duration.between(since, now).toSeconds();
+                long steps = SCORE_RISE_PER_SECOND * Duration.between(since, now).toSeconds();
                 if (steps > 0) {
-                    last = (int) Math.min(fit, last + steps);
+                    lastScore = (int) Math.min(fit, lastScore + steps);
                     since = now;
                 }
                 // A recovered volume accepts writes immediately.
-                last = Math.max(1, last);
+                lastScore = Math.max(1, lastScore);
             }
-            return last;
+            return lastScore;
         }
 
-        private String why(NodeScore node, Optional<Mark> mark, VolumeStatus status, long free) {
+        private String explainScore(NodeScore node, Optional<Mark> mark, VolumeStatus status, long free) {
             if (mark.isPresent()) {
-                return mark.get().words();
+                return mark.get().displayText();
             }
-            if (node.writing == 0) {
-                return "its node: " + node.why;
+            if (node.writeScore == 0) {
+                return "its node: " + node.reason;
             }
             if (status.state() instanceof VolumeStatus.State.Fenced(String reason)) {
                 return reason + (hasFailed ? "; its replicas are being rebuilt" : "");
             }
-            return free + " % free" + switch (recent.size()) {
+            return free + " % free" + switch (recentFaults.size()) {
                 case 0 -> "";
                 case 1 -> ", a fault in ten minutes";
-                default -> ", " + recent.size() + " faults in ten minutes";
+                default -> ", " + recentFaults.size() + " faults in ten minutes";
             };
         }
     }
@@ -518,12 +518,12 @@ public final class Conscience {
      * @param slots the labels by which storage policies select it
      * @param node its node's last report
      * @param score the write score, from 0 (no writes) to 100
-     * @param reading the read score
-     * @param why the explanation of the scores
+     * @param readScore the read score
+     * @param reason the explanation of the scores
      * @param faults the counts since this node started
      */
     public record VolumeScore(ChunkVolume volume, VolumeStatus status, Set<String> slots, NodeFacts node, int score,
-            int reading, String why, Map<VolumeFault, Long> faults) {
+            int readScore, String reason, Map<VolumeFault, Long> faults) {
         public VolumeScore {
             slots = Set.copyOf(slots);
             faults = Map.copyOf(faults);
@@ -531,7 +531,7 @@ public final class Conscience {
     }
 
     /** A node's write and read scores, which cap those of its volumes. */
-    public record NodeScore(NodeId node, NodeFacts facts, int writing, int reading, boolean isSilent, String why) {}
+    public record NodeScore(NodeId node, NodeFacts facts, int writeScore, int readScore, boolean isSilent, String reason) {}
 
     /** The volumes that were abandoned, or did not come with a restore. */
     public Set<VolumeId> lostVolumes() {

@@ -3,10 +3,10 @@ package io.spillway.cluster.conscience;
 /** An administrative state that an operator has set on a node or volume. */
 public sealed interface Mark {
     /** Caps the score, whatever the formula yields. */
-    record Locked(int most) implements Mark {
+    record Locked(int maxScore) implements Mark {
         public Locked {
-            if (most < 0 || most > Conscience.MAX) {
-                throw new IllegalArgumentException("a score is 0 to " + Conscience.MAX + ", not " + most);
+            if (maxScore < 0 || maxScore > Conscience.MAX_SCORE) {
+                throw new IllegalArgumentException("a score is 0 to " + Conscience.MAX_SCORE + ", not " + maxScore);
             }
         }
     }
@@ -14,9 +14,9 @@ public sealed interface Mark {
     /**
      * The node or volume accepts no new data, and its data is moved off.
      *
-     * @param forGood whether the node leaves the cluster once it is empty
+     * @param decommission whether the node leaves the cluster once it is empty
      */
-    record Draining(boolean forGood) implements Mark {}
+    record Draining(boolean decommission) implements Mark {}
 
     /** The volume will not return, so its data is rebuilt from other replicas. */
     record Lost() implements Mark {}
@@ -24,8 +24,8 @@ public sealed interface Mark {
     /** Returns the stored form. */
     default String text() {
         return switch (this) {
-            case Locked(int most) -> "locked " + most;
-            case Draining(boolean forGood) -> forGood ? "decommissioned" : "draining";
+            case Locked(int maxScore) -> "locked " + maxScore;
+            case Draining(boolean decommission) -> decommission ? "decommissioned" : "draining";
             case Lost _ -> "lost";
         };
     }
@@ -40,18 +40,18 @@ public sealed interface Mark {
         };
     }
 
-    default int mostForWriting() {
-        return this instanceof Locked(int most) ? most : 0;
+    default int maxWriteScore() {
+        return this instanceof Locked(int maxScore) ? maxScore : 0;
     }
 
-    default int mostForReading() {
-        return this instanceof Locked(int most) ? most : Conscience.MAX;
+    default int maxReadScore() {
+        return this instanceof Locked(int maxScore) ? maxScore : Conscience.MAX_SCORE;
     }
 
-    default String words() {
+    default String displayText() {
         return switch (this) {
-            case Locked(int most) -> "locked at " + most + " by an operator";
-            case Draining(boolean forGood) -> forGood ? "draining, then leaves the cluster" : "draining";
+            case Locked(int maxScore) -> "locked at " + maxScore + " by an operator";
+            case Draining(boolean decommission) -> decommission ? "draining, then leaves the cluster" : "draining";
             case Lost _ -> "declared lost";
         };
     }

@@ -37,12 +37,12 @@ import io.spillway.cluster.chunk.ChunkVolume.VolumeStatus.State;
 public record NodeFacts(int cpu, String location, Map<String, String> tags, Map<VolumeId, Set<String>> slots,
         Map<VolumeId, String> folders, Map<VolumeId, VolumeStatus> volumes, List<String> absent, String policies) {
     /** How slots, tags and the parts of a location are named. */
-    public static final String NAME = "[a-z0-9][a-z0-9_-]{0,31}";
+    public static final String NAME_PATTERN = "[a-z0-9][a-z0-9_-]{0,31}";
     /** The placeholder for an empty field. */
     private static final String NONE = "-";
     private static final String ABSENT = "absent";
 
-    public static final NodeFacts NOTHING = new NodeFacts(0, "", Map.of(), Map.of(), Map.of(), Map.of());
+    public static final NodeFacts UNKNOWN = new NodeFacts(0, "", Map.of(), Map.of(), Map.of(), Map.of());
 
     /** Creates the report of a node with no absent volumes. */
     public NodeFacts(int cpu, String location, Map<String, String> tags, Map<VolumeId, Set<String>> slots,
@@ -59,24 +59,24 @@ public record NodeFacts(int cpu, String location, Map<String, String> tags, Map<
     }
 
     /** Returns this report with the current CPU load and volume states. */
-    NodeFacts now(int busy, Map<VolumeId, VolumeStatus> states) {
+    NodeFacts withStatus(int busy, Map<VolumeId, VolumeStatus> states) {
         return new NodeFacts(busy, location, tags, slots, folders, states, absent, policies);
     }
 
     /** Returns the first {@code level} parts of the node's location; empty if they are not configured. */
-    public String place(int level) {
+    public String failureDomain(int level) {
         List<String> names = Arrays.asList(location.split("[.]", -1));
         return names.size() < level ? "" : String.join(".", names.subList(0, level));
     }
 
     public String encode() {
         List<String> lines = new ArrayList<>();
-        lines.add(cpu + " " + word(location) + " " + word(new TreeMap<>(tags).entrySet().stream()
+        lines.add(cpu + " " + encodeField(location) + " " + encodeField(new TreeMap<>(tags).entrySet().stream()
                 .map(tag -> tag.getKey() + "=" + tag.getValue()).collect(Collectors.joining(","))) + " "
-                + word(policies));
+                + encodeField(policies));
         volumes.forEach((id, status) -> lines.add(id + " " + status.totalBytes() + " " + status.freeBytes() + " "
-                + word(String.join(",", new TreeSet<>(slots.getOrDefault(id, Set.of())))) + " "
-                + word(URLEncoder.encode(folders.getOrDefault(id, ""), StandardCharsets.UTF_8)) + " "
+                + encodeField(String.join(",", new TreeSet<>(slots.getOrDefault(id, Set.of())))) + " "
+                + encodeField(URLEncoder.encode(folders.getOrDefault(id, ""), StandardCharsets.UTF_8)) + " "
                 + switch (status.state()) {
                     case State.Serving _ -> "serving";
                     case State.ReadOnly(String reason) -> "read-only " + reason;
@@ -86,11 +86,11 @@ public record NodeFacts(int cpu, String location, Map<String, String> tags, Map<
         return String.join("\n", lines);
     }
 
-    private static String word(String text) {
+    private static String encodeField(String text) {
         return text.isEmpty() ? NONE : text;
     }
 
-    private static List<String> words(String text) {
+    private static List<String> decodeList(String text) {
         return text.equals(NONE) ? List.of() : List.of(text.split(",", -1));
     }
 
@@ -109,7 +109,7 @@ public record NodeFacts(int cpu, String location, Map<String, String> tags, Map<
             }
             VolumeId id = new VolumeId(UUID.fromString(words[0]));
             String reason = words.length > 6 ? words[6] : "";
-            slots.put(id, Set.copyOf(words(words[3])));
+            slots.put(id, Set.copyOf(decodeList(words[3])));
             folders.put(id, words[4].equals(NONE) ? "" : URLDecoder.decode(words[4], StandardCharsets.UTF_8));
             volumes.put(id, new VolumeStatus(id, switch (words[5]) {
                 case "serving" -> new State.Serving();
@@ -118,7 +118,7 @@ public record NodeFacts(int cpu, String location, Map<String, String> tags, Map<
             }, Long.parseLong(words[1]), Long.parseLong(words[2])));
         }
         return new NodeFacts(Integer.parseInt(node[0]), node[1].equals(NONE) ? "" : node[1],
-                words(node[2]).stream().map(tag -> tag.split("=", 2))
+                decodeList(node[2]).stream().map(tag -> tag.split("=", 2))
                         .collect(Collectors.toMap(tag -> tag[0], tag -> tag[1])),
                 slots, folders, volumes, absent, node[3].equals(NONE) ? "" : node[3]);
     }

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import io.spillway.cluster.api.location.ErasureCode;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.VolumeId;
-import io.spillway.cluster.api.object.ObjectContent.FileStretch;
+import io.spillway.cluster.api.object.ObjectContent.VerifiedRegion;
 import io.spillway.cluster.chunk.BlockBuffers;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
 import io.spillway.cluster.chunk.ChunkException;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * different stripes of many fragments is survived.
  */
 public final class FragmentReader implements ChunkReader {
-    private static final int CELL = ErasureCode.CELL;
+    private static final int CELL = ErasureCode.CELL_BYTES;
 
     private final ErasureCode code;
     private final ChunkDigest digest;
@@ -60,7 +60,7 @@ public final class FragmentReader implements ChunkReader {
         }
 
         /** Reports the first failure of each fragment. */
-        void failed(ChunkReplica file, ChunkException failure);
+        void reportFailure(ChunkReplica file, ChunkException failure);
 
         /** How long to wait for a cell before rebuilding it; empty to read on the caller's thread, without a limit. */
         Optional<Duration> slowAfter();
@@ -117,10 +117,10 @@ public final class FragmentReader implements ChunkReader {
         return code.cellLength(digest.length(), stripe, fragment);
     }
 
-    private void reserve(int buffers) throws ChunkException {
+    private void reserveBuffers(int buffers) throws ChunkException {
         if (cells.length < buffers) {
             release();
-            cells = pool.take(buffers).orElseThrow(ChunkException.TooManyReads::new);
+            cells = pool.borrow(buffers).orElseThrow(ChunkException.TooManyReads::new);
         }
     }
 
@@ -128,7 +128,7 @@ public final class FragmentReader implements ChunkReader {
         for (Source source : sources) {
             if (source.index == fragment && !source.suspect) {
                 // With a known failure, keep the stripe from the start, so that no cell is read twice.
-                reserve(sources.stream().filter(one -> one.index < code.data() && !one.suspect).count() == code.data()
+                reserveBuffers(sources.stream().filter(one -> one.index < code.data() && !one.suspect).count() == code.data()
                         ? 1
                         : code.fragments());
                 return source.load(end, 1);
@@ -138,7 +138,7 @@ public final class FragmentReader implements ChunkReader {
     }
 
     private void rebuild(int fragment, long end) throws ChunkException {
-        reserve(code.fragments());
+        reserveBuffers(code.fragments());
         IntStream.range(0, code.data()).filter(index -> lengthOf(index) == 0).forEach(loaded::set);
         loadFrom(sources.stream().filter(one -> !one.suspect).toList(), fragment, end, 1);
         // Of several slow fragments, one may hang for good. Each gets more time in turn before any is awaited without a limit.
@@ -154,7 +154,7 @@ public final class FragmentReader implements ChunkReader {
             return;
         }
         if (loaded.cardinality() < code.data()) {
-            throw tooFew();
+            throw tooFewFragmentsError();
         }
         loaded.stream().forEach(index -> StripeEncoder.pad(cells[index], lengthOf(index), lengthOf(0)));
         ReedSolomon.of(code.data(), code.parity()).reconstruct(cells, loaded, fragment, lengthOf(0));
@@ -174,7 +174,7 @@ public final class FragmentReader implements ChunkReader {
     }
 
     /** A temporary failure if the fragments that are only unreachable would be enough; otherwise damage. */
-    private ChunkException tooFew() {
+    private ChunkException tooFewFragmentsError() {
         List<ChunkException> temporary = sources.stream().filter(source -> !loaded.get(source.index))
                 .flatMap(source -> source.failure.stream()).filter(failure -> !failure.isPermanent()).toList();
         return loaded.cardinality() + temporary.size() >= code.data()
@@ -245,7 +245,7 @@ public final class FragmentReader implements ChunkReader {
                     throw new IllegalStateException("reading fragment " + file.chunk() + " failed", e);
                 }
                 if (failure.isEmpty()) {
-                    access.failed(file, cause);
+                    access.reportFailure(file, cause);
                 }
                 failure = Optional.of(cause);
             }
@@ -280,12 +280,12 @@ public final class FragmentReader implements ChunkReader {
 
     /** Always empty: a file that the kernel sends could not be given up when it is slow. */
     @Override
-    public Optional<FileStretch> stretch(long offset, int wanted) {
+    public Optional<VerifiedRegion> stretch(long offset, int wanted) {
         return Optional.empty();
     }
 
     private void release() {
-        Arrays.stream(cells).forEach(pool::give);
+        Arrays.stream(cells).forEach(pool::release);
         cells = new ByteBuffer[0];
         loaded.clear();
     }

@@ -38,14 +38,14 @@ public final class StripeEncoder<E extends Exception> implements AutoCloseable {
         this.pool = buffers.writing();
         this.sink = sink;
         this.checksums = Stream.<List<Integer>>generate(ArrayList::new).limit(code.fragments()).toList();
-        this.cells = pool.take(code.fragments()).orElseThrow(ChunkException.TooManyReads::new);
+        this.cells = pool.borrow(code.fragments()).orElseThrow(ChunkException.TooManyReads::new);
     }
 
     /** Appends the remaining bytes, and leaves the buffer unchanged. */
     public void write(ByteBuffer bytes) throws E {
         for (int at = bytes.position(); at < bytes.limit();) {
-            int length = Math.min(bytes.limit() - at, ErasureCode.CELL - filled % ErasureCode.CELL);
-            cells[filled / ErasureCode.CELL].put(filled % ErasureCode.CELL, bytes, at, length);
+            int length = Math.min(bytes.limit() - at, ErasureCode.CELL_BYTES - filled % ErasureCode.CELL_BYTES);
+            cells[filled / ErasureCode.CELL_BYTES].put(filled % ErasureCode.CELL_BYTES, bytes, at, length);
             at += length;
             filled += length;
             if (filled == code.stripeBytes()) {
@@ -88,7 +88,7 @@ public final class StripeEncoder<E extends Exception> implements AutoCloseable {
 
     @Override
     public void close() {
-        Arrays.stream(cells).forEach(pool::give);
+        Arrays.stream(cells).forEach(pool::release);
         cells = new ByteBuffer[0];
     }
 }

@@ -9,7 +9,7 @@ public sealed interface DataSecurity {
     int volumes();
 
     /** Returns the minimum number of volumes that a write needs. Repair adds the rest later. */
-    int least();
+    int writeQuorum();
 
     /** Returns the erasure code; empty for replication. */
     default Optional<ErasureCode> code() {
@@ -17,23 +17,23 @@ public sealed interface DataSecurity {
     }
 
     /** Returns how many replicas or fragments a read needs. */
-    default int needed() {
+    default int minFilesToRead() {
         return code().map(ErasureCode::data).orElse(1);
     }
 
     /** The most files that one of several nodes should hold. */
-    default int perNode() {
+    default int maxFilesPerNode() {
         return code().map(ErasureCode::parity).orElse(1);
     }
 
     /** Stores a full replica on each of {@code count} distinct volumes. */
     record Copies(int count) implements DataSecurity {
         /** More copies than this cost more than they protect; erasure codes are for that. */
-        public static final int MAX = 8;
+        public static final int MAX_COPIES = 8;
 
         public Copies {
-            if (count < 1 || count > MAX) {
-                throw new IllegalArgumentException("copies(" + count + ") is not legal: use copies(1) to copies(" + MAX
+            if (count < 1 || count > MAX_COPIES) {
+                throw new IllegalArgumentException("copies(" + count + ") is not legal: use copies(1) to copies(" + MAX_COPIES
                         + ")");
             }
         }
@@ -45,7 +45,7 @@ public sealed interface DataSecurity {
 
         /** A replicated write needs at least two replicas, so that it survives the loss of a node. */
         @Override
-        public int least() {
+        public int writeQuorum() {
             return count == 1 ? 1 : Math.max(2, count - 1);
         }
 
@@ -63,7 +63,7 @@ public sealed interface DataSecurity {
         }
 
         @Override
-        public int least() {
+        public int writeQuorum() {
             return erasure.data() + 1;
         }
 

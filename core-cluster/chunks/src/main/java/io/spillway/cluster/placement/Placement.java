@@ -36,7 +36,7 @@ public final class Placement {
      * A write chooses among this many random volumes plus the local ones, so that its cost does not grow with the
      * cluster.
      */
-    private static final int SAMPLE = 96;
+    private static final int SAMPLE_SIZE = 96;
 
     private final Conscience conscience;
     private final RandomGenerator random;
@@ -47,19 +47,19 @@ public final class Placement {
     }
 
     /**
-     * Chooses volumes for one metachunk: as many as the policy wants, and at least {@link DataSecurity#least}.
+     * Chooses volumes for one metachunk: as many as the policy wants, and at least {@link DataSecurity#writeQuorum}.
      *
      * @param avoided the volumes on which this write already failed
      * @throws ObjectStoreException.InsufficientStorage if too few volumes are writable
      * @throws ObjectStoreException.Unavailable if the cause may be a briefly unreachable node
      */
     public List<ChunkVolume> place(StoragePolicy policy, Set<VolumeId> avoided) throws ObjectStoreException {
-        Places places = forWrite(policy, avoided, policy.security().volumes() > 1);
+        VolumeSelection selection = forWrite(policy, avoided, policy.security().volumes() > 1);
         int wanted = policy.security().volumes();
-        boolean apart = conscience.nodes() > 1;
-        int least = apart ? policy.security().least() : wanted;
-        if (places.chosen.size() < least) {
-            if (conscience.hasJustLostNode() || conscience.missesNode() || hasFailedUnnoticed(avoided)) {
+        boolean apart = conscience.nodeCount() > 1;
+        int least = apart ? policy.security().writeQuorum() : wanted;
+        if (selection.chosen.size() < least) {
+            if (conscience.hasJustLostNode() || conscience.hasUnresponsiveNode() || hasFailedUnnoticed(avoided)) {
                 throw new ObjectStoreException.Unavailable(
                         policy + " needs " + least + " writable nodes, and one does not answer now",
                         RETRY_AFTER);
@@ -67,12 +67,12 @@ public final class Placement {
             long takers = conscience.scores().stream().filter(volume -> volume.score() > 0).count();
             throw new ObjectStoreException.InsufficientStorage(policy + " needs " + least + " writable volumes"
                     + (apart ? ", each on another node" : "") + "; of " + conscience.volumes().size() + " there are "
-                    + takers + ", and " + places.chosen.size()
+                    + takers + ", and " + selection.chosen.size()
                     + " of them qualify. " + remedy()
                     + (policy.slots().isEmpty() ? "" : "; the setting slots says which volumes are in a slot")
                     + (policy.spread().isPresent() ? "; cluster.location says where a node is" : ""));
         }
-        return places.volumesFrom(0);
+        return selection.volumesFrom(0);
     }
 
     private String remedy() {
@@ -90,7 +90,7 @@ public final class Placement {
     /** Whether a write has failed on another node's volume whose last report was good. The next report will give the cause. */
     private boolean hasFailedUnnoticed(Set<VolumeId> avoided) {
         return avoided.stream().flatMap(volume -> conscience.scoreOf(volume).stream())
-                .anyMatch(score -> score.score() > 0 && !conscience.own().contains(score.volume()));
+                .anyMatch(score -> score.score() > 0 && !conscience.localVolumes().contains(score.volume()));
     }
 
     /** Chooses as many volumes as the policy requires, or fewer if not enough qualify. */
@@ -99,43 +99,43 @@ public final class Placement {
     }
 
     /** Looks at all volumes only if a sample does not yield the best slot and the widest spread. */
-    private Places forWrite(StoragePolicy policy, Set<VolumeId> avoided, boolean prefersLocal) {
+    private VolumeSelection forWrite(StoragePolicy policy, Set<VolumeId> avoided, boolean prefersLocal) {
         List<VolumeScore> all = conscience.scores();
-        if (all.size() > SAMPLE) {
-            Places sampled = new Places(policy);
+        if (all.size() > SAMPLE_SIZE) {
+            VolumeSelection sampled = new VolumeSelection(policy);
             sampled.prefersLocal = prefersLocal;
-            sampled.choose(avoided, Stream.concat(random.ints(SAMPLE, 0, all.size()).mapToObj(all::get),
-                    conscience.own().stream().filter(_ -> prefersLocal && conscience.nodes() > 1)
+            sampled.choose(avoided, Stream.concat(random.ints(SAMPLE_SIZE, 0, all.size()).mapToObj(all::get),
+                    conscience.localVolumes().stream().filter(_ -> prefersLocal && conscience.nodeCount() > 1)
                             .flatMap(volume -> conscience.scoreOf(volume.id()).stream()))
                     .filter(volume -> policy.slots().isEmpty() || volume.slots().contains(policy.slots().getFirst()))
                     .toList());
             int wanted = policy.security().volumes();
-            if (sampled.chosen.size() == wanted && sampled.byNode.size() == Math.min(wanted, conscience.nodes())) {
+            if (sampled.chosen.size() == wanted && sampled.byNode.size() == Math.min(wanted, conscience.nodeCount())) {
                 return sampled;
             }
         }
-        Places places = new Places(policy);
-        places.prefersLocal = prefersLocal;
-        places.choose(avoided, all);
-        return places;
+        VolumeSelection selection = new VolumeSelection(policy);
+        selection.prefersLocal = prefersLocal;
+        selection.choose(avoided, all);
+        return selection;
     }
 
     /** Whether a write may be acknowledged with files on only these volumes. Fragments must survive one more volume or node failure. */
-    public boolean isEnough(DataSecurity security, List<ChunkVolume> volumes) {
+    public boolean hasWriteQuorum(DataSecurity security, List<ChunkVolume> volumes) {
         if (security.code().isEmpty()) {
-            return volumes.size() >= (conscience.nodes() > 1 ? security.least() : security.volumes());
+            return volumes.size() >= (conscience.nodeCount() > 1 ? security.writeQuorum() : security.volumes());
         }
-        return volumes.size() >= security.least() && (conscience.nodes() == 1
-                || Redundancy.of(security.needed(), volumes.stream().map(ChunkVolume::node).toList()).nodes() > 0);
+        return volumes.size() >= security.writeQuorum() && (conscience.nodeCount() == 1
+                || Redundancy.of(security.minFilesToRead(), volumes.stream().map(ChunkVolume::node).toList()).nodes() > 0);
     }
 
     /**
      * A new placement of a metachunk's files.
      *
      * @param staying the existing files to keep
-     * @param fresh the volumes for new files
+     * @param newVolumes the volumes for new files
      */
-    public record Arrangement(List<ChunkReplica> staying, List<ChunkVolume> fresh) {}
+    public record Arrangement(List<ChunkReplica> staying, List<ChunkVolume> newVolumes) {}
 
     /**
      * Rearranges files. A misplaced one stays while there is no better place, except for a second copy on one node. A missing
@@ -149,33 +149,33 @@ public final class Placement {
         boolean coded = policy.security().code().isPresent();
         Set<VolumeId> excluded = new HashSet<>(avoided);
         present.forEach(file -> excluded.add(file.volume()));
-        Places places = new Places(policy);
-        List<ChunkReplica> staying = places.take(present.stream().filter(file -> !leaving.contains(file)).toList());
-        places.choose(excluded);
-        List<ChunkVolume> fresh = new ArrayList<>(places.volumesFrom(staying.size()));
+        VolumeSelection selection = new VolumeSelection(policy);
+        List<ChunkReplica> staying = selection.keepEligible(present.stream().filter(file -> !leaving.contains(file)).toList());
+        selection.choose(excluded);
+        List<ChunkVolume> newVolumes = new ArrayList<>(selection.volumesFrom(staying.size()));
 
-        Places rest = new Places(new StoragePolicy(policy.security(), List.of(), Optional.empty()));
+        VolumeSelection rest = new VolumeSelection(new StoragePolicy(policy.security(), List.of(), Optional.empty()));
         rest.perNode = coded ? Integer.MAX_VALUE : rest.perNode;
-        places.chosen.forEach(rest::add);
-        staying.addAll(rest.take(present.stream().filter(file -> !staying.contains(file)).toList()));
+        selection.chosen.forEach(rest::add);
+        staying.addAll(rest.keepEligible(present.stream().filter(file -> !staying.contains(file)).toList()));
         if (coded) {
             // Repair finds a crowded node again later, but not a wrong slot or rack.
-            Places crowded = new Places(policy);
+            VolumeSelection crowded = new VolumeSelection(policy);
             crowded.perNode = Integer.MAX_VALUE;
             rest.chosen.forEach(crowded::add);
             crowded.choose(excluded);
-            fresh.addAll(crowded.volumesFrom(staying.size() + fresh.size()));
+            newVolumes.addAll(crowded.volumesFrom(staying.size() + newVolumes.size()));
         }
-        return new Arrangement(List.copyOf(staying), List.copyOf(fresh));
+        return new Arrangement(List.copyOf(staying), List.copyOf(newVolumes));
     }
 
     /** Whether these are exactly as many files as the policy wants, where it wants them. */
-    public boolean suits(StoragePolicy policy, List<ChunkReplica> files) {
-        return files.size() == policy.security().volumes() && new Places(policy).take(files).size() == files.size();
+    public boolean satisfiesPolicy(StoragePolicy policy, List<ChunkReplica> files) {
+        return files.size() == policy.security().volumes() && new VolumeSelection(policy).keepEligible(files).size() == files.size();
     }
 
     /** The volumes selected so far for one metachunk. */
-    private final class Places {
+    private final class VolumeSelection {
         private final StoragePolicy policy;
         private final List<VolumeScore> chosen = new ArrayList<>();
         private final Set<VolumeId> used = new HashSet<>();
@@ -183,9 +183,9 @@ public final class Placement {
         private int perNode;
         private boolean prefersLocal;
 
-        Places(StoragePolicy policy) {
+        VolumeSelection(StoragePolicy policy) {
             this.policy = policy;
-            this.perNode = conscience.nodes() > 1 ? policy.security().perNode() : Integer.MAX_VALUE;
+            this.perNode = conscience.nodeCount() > 1 ? policy.security().maxFilesPerNode() : Integer.MAX_VALUE;
         }
 
         void add(VolumeScore volume) {
@@ -199,10 +199,10 @@ public final class Placement {
         }
 
         /** Selects and returns the existing files that satisfy the policy. */
-        List<ChunkReplica> take(List<ChunkReplica> present) {
+        List<ChunkReplica> keepEligible(List<ChunkReplica> present) {
             List<ChunkReplica> taken = new ArrayList<>();
             for (ChunkReplica file : present) {
-                conscience.scoreOf(file.volume()).filter(volume -> policy.allows(volume.slots()) && isFree(volume))
+                conscience.scoreOf(file.volume()).filter(volume -> policy.allows(volume.slots()) && isEligible(volume))
                         .ifPresent(volume -> {
                             add(volume);
                             taken.add(file);
@@ -227,10 +227,10 @@ public final class Placement {
 
         private void chooseAmong(List<VolumeScore> all) {
             List<VolumeScore> candidates = new ArrayList<>(all);
-            candidates.removeIf(volume -> !isFree(volume));
+            candidates.removeIf(volume -> !isEligible(volume));
             while (!candidates.isEmpty()) {
-                add(candidates.size() == 1 ? candidates.getFirst() : draw(preferred(candidates)));
-                candidates.removeIf(volume -> !isFree(volume));
+                add(candidates.size() == 1 ? candidates.getFirst() : pickWeighted(preferred(candidates)));
+                candidates.removeIf(volume -> !isEligible(volume));
             }
         }
 
@@ -238,31 +238,31 @@ public final class Placement {
             if (prefersLocal && chosen.isEmpty()) {
                 List<VolumeScore> local = candidates.stream()
                         .filter(volume -> conscience.isThisNode(volume.volume().node())).toList();
-                if (!local.isEmpty() && best(local) + LOCAL_MARGIN >= best(candidates)) {
+                if (!local.isEmpty() && bestScore(local) + LOCAL_MARGIN >= bestScore(candidates)) {
                     return local;
                 }
             }
-            int fewest = candidates.stream().mapToInt(this::onNodeOf).min().orElseThrow();
-            return candidates.stream().filter(volume -> onNodeOf(volume) == fewest).toList();
+            int fewest = candidates.stream().mapToInt(this::filesOnNodeOf).min().orElseThrow();
+            return candidates.stream().filter(volume -> filesOnNodeOf(volume) == fewest).toList();
         }
 
-        private static int best(List<VolumeScore> volumes) {
+        private static int bestScore(List<VolumeScore> volumes) {
             return volumes.stream().mapToInt(VolumeScore::score).max().orElseThrow();
         }
 
-        private int onNodeOf(VolumeScore volume) {
+        private int filesOnNodeOf(VolumeScore volume) {
             return byNode.getOrDefault(volume.volume().node(), 0);
         }
 
         /** Returns whether another file is needed and this volume may hold it. */
-        private boolean isFree(VolumeScore volume) {
+        private boolean isEligible(VolumeScore volume) {
             return chosen.size() < policy.security().volumes() && !used.contains(volume.volume().id())
-                    && onNodeOf(volume) < perNode
-                    && policy.spread().filter(rule -> chosen.stream().map(one -> one.node().place(rule.level()))
-                            .filter(volume.node().place(rule.level())::equals).count() >= rule.most()).isEmpty();
+                    && filesOnNodeOf(volume) < perNode
+                    && policy.spread().filter(rule -> chosen.stream().map(one -> one.node().failureDomain(rule.level()))
+                            .filter(volume.node().failureDomain(rule.level())::equals).count() >= rule.most()).isEmpty();
         }
 
-        private VolumeScore draw(List<VolumeScore> candidates) {
+        private VolumeScore pickWeighted(List<VolumeScore> candidates) {
             int rest = random.nextInt(candidates.stream().mapToInt(VolumeScore::score).sum());
             int index = 0;
             while (rest >= candidates.get(index).score()) {

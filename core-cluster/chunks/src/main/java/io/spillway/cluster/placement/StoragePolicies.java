@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * The storage policies of a namespace.
  *
  * @param standard the default if neither the request nor the container names one
- * @param together the default with {@value #ENOUGH} or more nodes
+ * @param multiNodeDefault the default with {@value #MIN_NODES_FOR_DOUBLE} or more nodes
  */
 public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, StoragePolicyName standard,
-        StoragePolicyName together) {
+        StoragePolicyName multiNodeDefault) {
     /** Three nodes can store two replicas while one node is offline. */
-    private static final int ENOUGH = 3;
+    private static final int MIN_NODES_FOR_DOUBLE = 3;
     /** The built-in policies with one and two replicas. */
     private static final StoragePolicyName SINGLE = new StoragePolicyName("single");
     private static final StoragePolicyName DOUBLE = new StoragePolicyName("double");
@@ -78,7 +78,7 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
 
     /** Returns the default policy for a cluster of this size. */
     public StoragePolicyName standard(int nodes) {
-        return nodes >= ENOUGH ? together : standard;
+        return nodes >= MIN_NODES_FOR_DOUBLE ? multiNodeDefault : standard;
     }
 
     /** The fewest copies of an object for which nobody names a policy. An erasure code as the default converts nothing that exists. */
@@ -86,7 +86,7 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
         DataSecurity security = Objects
                 .requireNonNull(policies.get(standard(nodes)), "the standard policy is one of them").security();
         if (security.code().isPresent()) {
-            return nodes >= ENOUGH ? 2 : 1;
+            return nodes >= MIN_NODES_FOR_DOUBLE ? 2 : 1;
         }
         return security.volumes();
     }
@@ -94,30 +94,30 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
     /** Returns a checksum by which nodes detect that their policies differ. */
     public String digest() {
         CRC32C crc = new CRC32C();
-        crc.update((standard + " " + together + " " + policies.entrySet().stream()
+        crc.update((standard + " " + multiNodeDefault + " " + policies.entrySet().stream()
                 .map(Object::toString).sorted().toList()).getBytes(StandardCharsets.UTF_8));
         return HexFormat.of().toHexDigits((int) crc.getValue());
     }
 
     /** A storage policy with its name. */
-    public record Chosen(StoragePolicyName name, StoragePolicy policy) {}
+    public record NamedPolicy(StoragePolicyName name, StoragePolicy policy) {}
 
     public Optional<StoragePolicy> find(StoragePolicyName name) {
         return Optional.ofNullable(policies.get(name));
     }
 
-    public Chosen get(StoragePolicyName name) throws ObjectStoreException.UnknownStoragePolicy {
+    public NamedPolicy get(StoragePolicyName name) throws ObjectStoreException.UnknownStoragePolicy {
         @Nullable
         StoragePolicy policy = policies.get(name);
         if (policy == null) {
             throw new ObjectStoreException.UnknownStoragePolicy("this namespace has no storage policy " + name
                     + "; it has " + names(policies));
         }
-        return new Chosen(name, policy);
+        return new NamedPolicy(name, policy);
     }
 
     /** The policy of a new object: the request's, else the container's, else the namespace's. */
-    public Chosen choose(Optional<StoragePolicyName> request, Optional<StoragePolicyName> container, int nodes)
+    public NamedPolicy choose(Optional<StoragePolicyName> request, Optional<StoragePolicyName> container, int nodes)
             throws ObjectStoreException.UnknownStoragePolicy {
         return get(request.or(() -> container).orElse(standard(nodes)));
     }
@@ -125,13 +125,13 @@ public record StoragePolicies(Map<StoragePolicyName, StoragePolicy> policies, St
     /**
      * Chooses the policy of an object from another site, whose default may be too weak here or need too many nodes.
      *
-     * @param there the object's policy at the other site
+     * @param sourcePolicy the object's policy at the other site
      * @param container the container's policy, which both sites share
      */
-    public Chosen adopt(StoragePolicyName there, Optional<StoragePolicyName> container, int nodes)
+    public NamedPolicy chooseForSiteReplica(StoragePolicyName sourcePolicy, Optional<StoragePolicyName> container, int nodes)
             throws ObjectStoreException.UnknownStoragePolicy {
-        boolean isNamed = container.isPresent() || !there.equals(standard) && !there.equals(together);
-        return get(isNamed && policies.containsKey(there) ? there : standard(nodes));
+        boolean isNamed = container.isPresent() || !sourcePolicy.equals(standard) && !sourcePolicy.equals(multiNodeDefault);
+        return get(isNamed && policies.containsKey(sourcePolicy) ? sourcePolicy : standard(nodes));
     }
 
     private static List<String> names(Map<StoragePolicyName, StoragePolicy> policies) {

@@ -21,8 +21,8 @@ import io.spillway.cluster.conscience.NodeFacts;
  */
 public record StoragePolicy(DataSecurity security, List<String> slots, Optional<Spread> spread) {
     private static final Pattern TEXT = Pattern
-            .compile("(copies\\(\\d\\)|erasure\\(\\d{1,3} ?\\+ ?\\d{1,3}\\))(?: on (" + NodeFacts.NAME + "(?: or "
-                    + NodeFacts.NAME + ")*))?(?:, at most (\\d) a (site|room|rack))?");
+            .compile("(copies\\(\\d\\)|erasure\\(\\d{1,3} ?\\+ ?\\d{1,3}\\))(?: on (" + NodeFacts.NAME_PATTERN + "(?: or "
+                    + NodeFacts.NAME_PATTERN + ")*))?(?:, at most (\\d) a (site|room|rack))?");
 
     public StoragePolicy {
         slots = List.copyOf(slots);
@@ -74,7 +74,7 @@ public record StoragePolicy(DataSecurity security, List<String> slots, Optional<
     public static StoragePolicy parse(String text) {
         Matcher parts = TEXT.matcher(text);
         if (!parts.matches()) {
-            throw new IllegalArgumentException("write copies(N), with N from 1 to " + DataSecurity.Copies.MAX
+            throw new IllegalArgumentException("write copies(N), with N from 1 to " + DataSecurity.Copies.MAX_COPIES
                     + ", or erasure(K+M); slots and locations may follow, such as: copies(2) on flash or disk, at most 1 a rack");
         }
         List<String> slots = new ArrayList<>();

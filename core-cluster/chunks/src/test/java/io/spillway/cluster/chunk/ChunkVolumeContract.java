@@ -58,7 +58,7 @@ interface ChunkVolumeContract {
 
     default byte[] readOnce(ChunkId id, byte[] stored) throws ChunkException {
         ByteBuffer all = ByteBuffer.allocate(stored.length);
-        try (ChunkReader reader = volume().openOnce(id, TestChunks.digest(stored))) {
+        try (ChunkReader reader = volume().openUncached(id, TestChunks.digest(stored))) {
             while (all.hasRemaining()) {
                 int _ = reader.read(all.position(), all.remaining(), all);
             }
@@ -268,11 +268,11 @@ interface ChunkVolumeContract {
         ChunkId id = TestChunks.id(new Random(18));
         TestChunks.store(volume(), id, bytes);
         damage(id, 0);
-        ByteBuffer cell = new BlockBuffers(1, Duration.ZERO).take().orElseThrow();
+        ByteBuffer cell = new BlockBuffers(1, Duration.ZERO).borrow().orElseThrow();
         List<ChunkReader> readers = new ArrayList<>();
         try {
             for (int i = 0; i < 20; i++) {
-                readers.add(volume().openOnce(id, TestChunks.digest(bytes)));
+                readers.add(volume().openUncached(id, TestChunks.digest(bytes)));
                 assertThat(readers.getLast().read(BLOCK, 17, cell.clear())).isEqualTo(17);
                 assertThat(cell.flip()).isEqualTo(ByteBuffer.wrap(bytes, BLOCK, 17));
             }

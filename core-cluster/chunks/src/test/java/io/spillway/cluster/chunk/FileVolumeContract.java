@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
-import io.spillway.cluster.api.object.ObjectContent.FileStretch;
+import io.spillway.cluster.api.object.ObjectContent.VerifiedRegion;
 import io.spillway.cluster.api.object.Stretches;
 import org.junit.jupiter.api.Test;
 
@@ -61,7 +61,7 @@ interface FileVolumeContract extends ChunkVolumeContract {
         byte[] bytes = TestChunks.bytes(BLOCK, 17);
         ChunkId id = TestChunks.id(new Random(17));
         TestChunks.store(volume(), id, bytes);
-        FileStretch stretch;
+        VerifiedRegion stretch;
         try (ChunkReader reader = volume().open(id, TestChunks.digest(bytes))) {
             stretch = reader.stretch(0, BLOCK).orElseThrow();
         }
@@ -77,7 +77,7 @@ interface FileVolumeContract extends ChunkVolumeContract {
         ChunkId id = TestChunks.id(new Random(18));
         TestChunks.store(volume(), id, bytes);
         try (ChunkReader reader = volume().open(id, TestChunks.digest(bytes));
-                FileStretch stretch = reader.stretch(0, BLOCK).orElseThrow()) {
+                VerifiedRegion stretch = reader.stretch(0, BLOCK).orElseThrow()) {
             Thread.currentThread().interrupt();
             assertThatThrownBy(() -> reader.read(BLOCK, BLOCK, ByteBuffer.allocateDirect(BLOCK)))
                     .isInstanceOf(ChunkException.class);

@@ -48,11 +48,11 @@ class OtherNodeVolumeTest implements ChunkVolumeContract {
     private DirectoryChunkVolume there;
     private NodeServer server;
     private NodeClient client;
-    private OtherNodeVolume volume;
+    private PeerVolume volume;
 
     @BeforeAll
     static void found() throws IOException {
-        trusted = NodeCertificates.found(certificates.resolve("c.p12"), IDENTITY.cluster(), IDENTITY.node(),
+        trusted = NodeCertificates.createForNewCluster(certificates.resolve("c.p12"), IDENTITY.cluster(), IDENTITY.node(),
                 "127.0.0.1");
     }
 
@@ -66,7 +66,7 @@ class OtherNodeVolumeTest implements ChunkVolumeContract {
         NodeAddress address = new NodeAddress("127.0.0.1", FreePorts.reserve());
         server = new NodeServer(address, trusted, new ChunkService(List.of(there)));
         client = new NodeClient(address, IDENTITY.node(), trusted);
-        volume = new OtherNodeVolume(IDENTITY.volume(), IDENTITY.node(), client, there::status, buffers);
+        volume = new PeerVolume(IDENTITY.volume(), IDENTITY.node(), client, there::status, buffers);
     }
 
     @AfterEach

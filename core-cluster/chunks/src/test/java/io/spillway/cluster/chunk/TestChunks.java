@@ -12,7 +12,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.StoragePolicyName;
-import io.spillway.cluster.api.object.ObjectContent.FileStretch;
+import io.spillway.cluster.api.object.ObjectContent.VerifiedRegion;
 import io.spillway.cluster.api.object.Stretches;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkOwner;
@@ -85,7 +85,7 @@ final class TestChunks {
 
     /** The bytes of a stretch, which is closed. */
     static byte[] stretch(ChunkReader reader, long offset, int wanted) throws ChunkException, IOException {
-        try (FileStretch stretch = reader.stretch(offset, wanted).orElseThrow()) {
+        try (VerifiedRegion stretch = reader.stretch(offset, wanted).orElseThrow()) {
             return Stretches.bytes(stretch);
         }
     }

@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 class ConscienceTest {
     private final AtomicReference<Instant> now = new AtomicReference<>(Instant.EPOCH);
     private final StatusOnlyVolume volume = new StatusOnlyVolume(1000, 800);
-    private final Conscience conscience = new Conscience(List.of(volume), NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
+    private final Conscience conscience = new Conscience(List.of(volume), NodeFacts.UNKNOWN, Scoring.DEFAULT, Set.of(),
             now::get);
 
     @Test
@@ -54,8 +54,8 @@ class ConscienceTest {
 
     @Test
     void faultsLowerTheScoreForAWhile() {
-        conscience.report(volume.id(), VolumeFault.DAMAGED_CHUNK);
-        conscience.report(volume.id(), VolumeFault.FAILED_ACCESS);
+        conscience.reportFault(volume.id(), VolumeFault.DAMAGED_CHUNK);
+        conscience.reportFault(volume.id(), VolumeFault.FAILED_ACCESS);
         assertThat(score()).isEqualTo(40);
         pass(Duration.ofMinutes(11));
         assertThat(score()).isEqualTo(80);
@@ -67,7 +67,7 @@ class ConscienceTest {
     void requestsThatFailTogetherAreOneFault() {
         for (int burst = 0; burst < 2; burst++) {
             for (int i = 0; i < 64; i++) {
-                conscience.report(volume.id(), VolumeFault.FAILED_ACCESS);
+                conscience.reportFault(volume.id(), VolumeFault.FAILED_ACCESS);
             }
             pass(Duration.ofSeconds(1));
         }
@@ -77,7 +77,7 @@ class ConscienceTest {
     @Test
     void aPoorVolumeIsStillBetterThanNone() {
         for (int i = 0; i < 100; i++) {
-            conscience.report(volume.id(), VolumeFault.DAMAGED_CHUNK);
+            conscience.reportFault(volume.id(), VolumeFault.DAMAGED_CHUNK);
         }
         assertThat(score()).isEqualTo(1);
     }
@@ -87,25 +87,25 @@ class ConscienceTest {
         volume.become(new VolumeStatus.State.Fenced("test"));
         assertThat(score()).isZero();
         volume.become(new VolumeStatus.State.Serving());
-        conscience.marked(Map.of("other", new Mark.Lost()));
+        conscience.setMarks(Map.of("other", new Mark.Lost()));
         assertThat(score()).as("at once").isEqualTo(1);
         pass(Duration.ofSeconds(2));
         assertThat(score()).isEqualTo(11);
-        assertThat(conscience.scores().getFirst().why()).isEqualTo("80 % free, rising to 80");
+        assertThat(conscience.scores().getFirst().reason()).isEqualTo("80 % free, rising to 80");
         pass(Duration.ofSeconds(14));
         assertThat(score()).isEqualTo(80);
     }
 
     @Test
     void anOperatorsWordCounts() {
-        conscience.marked(Map.of(volume.id().toString(), new Mark.Locked(30)));
+        conscience.setMarks(Map.of(volume.id().toString(), new Mark.Locked(30)));
         assertThat(score()).isEqualTo(30);
         ChunkReplica copy = new ChunkReplica(new ChunkId("0".repeat(32)), volume.node(), volume.id());
-        conscience.marked(Map.of(volume.id().toString(), new Mark.Draining(false)));
+        conscience.setMarks(Map.of(volume.id().toString(), new Mark.Draining(false)));
         assertThat(score()).isZero();
         assertThat(conscience.isGood(copy)).isTrue();
-        assertThat(conscience.isLeaving(copy)).isTrue();
-        conscience.marked(Map.of(volume.id().toString(), new Mark.Lost()));
+        assertThat(conscience.isDraining(copy)).isTrue();
+        conscience.setMarks(Map.of(volume.id().toString(), new Mark.Lost()));
         assertThat(conscience.isGood(copy)).isFalse();
         assertThat(List.of(new Mark.Locked(30), new Mark.Draining(true), new Mark.Draining(false), new Mark.Lost()))
                 .allSatisfy(mark -> assertThat(Mark.parse(mark.text())).isEqualTo(mark));
@@ -113,14 +113,14 @@ class ConscienceTest {
 
     @Test
     void theUsualFormulasAreWhatTheDocumentationSays() {
-        Scoring written = new Scoring(Map.of(Score.VOLUME_WRITE, Score.VOLUME_WRITE.usual() + " ", Score.VOLUME_READ,
-                Score.VOLUME_READ.usual() + " "));
+        Scoring written = new Scoring(Map.of(Score.VOLUME_WRITE, Score.VOLUME_WRITE.defaultFormula() + " ", Score.VOLUME_READ,
+                Score.VOLUME_READ.defaultFormula() + " "));
         for (int free = 0; free <= 100; free += 7) {
             for (int faults = 0; faults <= 5; faults++) {
-                Statistics statistics = new Statistics(free, faults, 0, NodeFacts.NOTHING, Set.of());
+                Statistics statistics = new Statistics(free, faults, 0, NodeFacts.UNKNOWN, Set.of());
                 for (Score score : List.of(Score.VOLUME_WRITE, Score.VOLUME_READ)) {
-                    assertThat(Scoring.USUAL.of(score, statistics)).as("%s free, %s faults", free, faults)
-                            .isEqualTo(written.of(score, statistics));
+                    assertThat(Scoring.DEFAULT.evaluate(score, statistics)).as("%s free, %s faults", free, faults)
+                            .isEqualTo(written.evaluate(score, statistics));
                 }
             }
         }
@@ -131,8 +131,8 @@ class ConscienceTest {
         Scoring scoring = new Scoring(Map.of(Score.VOLUME_WRITE,
                 "\"flash\" in slots && tags[\"model\"] == \"x1\" && location.startsWith(\"paris.\") ? 90 : 10"));
         NodeFacts node = new NodeFacts(5, "paris.room1", Map.of("model", "x1"), Map.of(), Map.of(), Map.of());
-        assertThat(scoring.of(Score.VOLUME_WRITE, new Statistics(1, 0, 0, node, Set.of("flash")))).isEqualTo(90);
-        assertThat(scoring.of(Score.VOLUME_WRITE, new Statistics(1, 0, 0, node, Set.of()))).isEqualTo(10);
+        assertThat(scoring.evaluate(Score.VOLUME_WRITE, new Statistics(1, 0, 0, node, Set.of("flash")))).isEqualTo(90);
+        assertThat(scoring.evaluate(Score.VOLUME_WRITE, new Statistics(1, 0, 0, node, Set.of()))).isEqualTo(10);
         assertThatThrownBy(() -> new Scoring(Map.of(Score.NODE_READ, "free")))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("behind, cpu, location, tags");
     }
@@ -152,7 +152,7 @@ class ConscienceTest {
     @Test
     void aVolumeIsConfiguredOnce() {
         assertThatThrownBy(
-                () -> new Conscience(List.of(volume, volume), NodeFacts.NOTHING, Scoring.USUAL, Set.of(), now::get))
+                () -> new Conscience(List.of(volume, volume), NodeFacts.UNKNOWN, Scoring.DEFAULT, Set.of(), now::get))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("twice");
     }
 

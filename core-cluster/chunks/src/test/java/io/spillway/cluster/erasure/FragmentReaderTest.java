@@ -17,7 +17,7 @@ import io.spillway.cluster.api.location.ErasureCode;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.VolumeId;
-import io.spillway.cluster.api.object.ObjectContent.FileStretch;
+import io.spillway.cluster.api.object.ObjectContent.VerifiedRegion;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
 import io.spillway.cluster.chunk.ChunkDigester;
 import io.spillway.cluster.chunk.ChunkException;
@@ -31,7 +31,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class FragmentReaderTest {
-    private static final int CELL = ErasureCode.CELL;
+    private static final int CELL = ErasureCode.CELL_BYTES;
 
     /** Exactly one stripe of the widest code, so that a leaked buffer fails a later read. */
     private final StripeBuffers buffers = new StripeBuffers(20, Duration.ZERO);
@@ -72,7 +72,7 @@ class FragmentReaderTest {
                 files = encoder.finish().stream()
                         .map(fragment -> ChunkReplica
                                 .anyOn(new NodeId(new UUID(1, 1)), new VolumeId(new UUID(1, fragment.index())))
-                                .as(fragment))
+                                .asFragment(fragment))
                         .toList();
             }
             assertThat(outputs).noneMatch(ByteBuffer::hasRemaining);
@@ -116,7 +116,7 @@ class FragmentReaderTest {
                 }
 
                 @Override
-                public Optional<FileStretch> stretch(long offset, int wanted) {
+                public Optional<VerifiedRegion> stretch(long offset, int wanted) {
                     return Optional.empty();
                 }
 
@@ -136,7 +136,7 @@ class FragmentReaderTest {
         }
 
         @Override
-        public void failed(ChunkReplica file, ChunkException failure) {}
+        public void reportFailure(ChunkReplica file, ChunkException failure) {}
 
         @Override
         public Optional<Duration> slowAfter() {

@@ -25,7 +25,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.chunk.ChunkVolume;
 import io.spillway.cluster.chunk.ChunkVolume.VolumeStatus;
 import io.spillway.cluster.conscience.Conscience;
-import io.spillway.cluster.conscience.Conscience.OtherNode;
+import io.spillway.cluster.conscience.Conscience.NodeHealth;
 import io.spillway.cluster.conscience.Mark;
 import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.conscience.Scoring;
@@ -43,7 +43,7 @@ class PlacementTest {
     private final StatusOnlyVolume full = new StatusOnlyVolume(100, 0);
 
     private static Placement over(StatusOnlyVolume... volumes) {
-        return new Placement(new Conscience(List.of(volumes), NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
+        return new Placement(new Conscience(List.of(volumes), NodeFacts.UNKNOWN, Scoring.DEFAULT, Set.of(),
                 InstantSource.fixed(Instant.EPOCH)), new Random(1));
     }
 
@@ -77,9 +77,9 @@ class PlacementTest {
 
     @Test
     void aRefusalNamesTheLockThatCausedIt() {
-        Conscience conscience = new Conscience(List.of(empty, fuller), NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
+        Conscience conscience = new Conscience(List.of(empty, fuller), NodeFacts.UNKNOWN, Scoring.DEFAULT, Set.of(),
                 InstantSource.fixed(Instant.EPOCH));
-        conscience.marked(Map.of(fuller.id().toString(), new Mark.Locked(0)));
+        conscience.setMarks(Map.of(fuller.id().toString(), new Mark.Locked(0)));
 
         assertThatThrownBy(() -> new Placement(conscience, new Random(1)).place(TWO, Set.of()))
                 .hasMessageContaining("An operator has locked 1 of the volumes or their nodes; unlock");
@@ -91,7 +91,7 @@ class PlacementTest {
         StoragePolicy policy = StoragePolicy.parse("copies(1) on flash or disk");
         Map<VolumeId, Set<String>> slots = Map.of(fuller.id(), Set.of("flash"), empty.id(), Set.of("disk"));
         Conscience conscience = new Conscience(List.of(empty, fuller),
-                new NodeFacts(0, "", Map.of(), slots, Map.of(), Map.of()), Scoring.USUAL, Set.of(),
+                new NodeFacts(0, "", Map.of(), slots, Map.of(), Map.of()), Scoring.DEFAULT, Set.of(),
                 InstantSource.fixed(Instant.EPOCH));
         Placement placement = new Placement(conscience, new Random(1));
         for (int i = 0; i < 50; i++) {
@@ -105,18 +105,18 @@ class PlacementTest {
 
     @Test
     void copiesGoToAsManyRacksAsThePolicySays() throws Exception {
-        Map<NodeId, OtherNode> nodes = new HashMap<>();
+        Map<NodeId, NodeHealth> nodes = new HashMap<>();
         List<StatusOnlyVolume> volumes = new ArrayList<>();
         for (int i = 1; i <= 4; i++) {
             NodeId node = new NodeId(new UUID(0, i));
             StatusOnlyVolume volume = new StatusOnlyVolume(node, 100, 90);
             volumes.add(volume);
-            nodes.put(node, new OtherNode(Optional.of(new NodeFacts(0, "site.room.rack" + (i + 1) / 2, Map.of(),
+            nodes.put(node, new NodeHealth(Optional.of(new NodeFacts(0, "site.room.rack" + (i + 1) / 2, Map.of(),
                     Map.of(), Map.of(), Map.of(volume.id(), volume.status()))), 0, true, false));
         }
-        Conscience conscience = new Conscience(List.of(volumes.getFirst()), NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
+        Conscience conscience = new Conscience(List.of(volumes.getFirst()), NodeFacts.UNKNOWN, Scoring.DEFAULT, Set.of(),
                 InstantSource.fixed(Instant.EPOCH));
-        conscience.others(volumes.subList(1, 4), nodes);
+        conscience.updatePeers(volumes.subList(1, 4), nodes);
         Placement placement = new Placement(conscience, new Random(1));
         StoragePolicy policy = StoragePolicy.parse("copies(2), at most 1 a rack");
         for (int i = 0; i < 50; i++) {
@@ -132,27 +132,27 @@ class PlacementTest {
     void whileANodeDoesNotAnswerClientsTryAgain() {
         StatusOnlyVolume own = new StatusOnlyVolume(new NodeId(new UUID(0, 1)), 100, 90);
         StatusOnlyVolume other = new StatusOnlyVolume(new NodeId(new UUID(0, 2)), 100, 90);
-        Conscience conscience = new Conscience(List.of(own), NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
+        Conscience conscience = new Conscience(List.of(own), NodeFacts.UNKNOWN, Scoring.DEFAULT, Set.of(),
                 InstantSource.fixed(Instant.EPOCH));
         Placement placement = new Placement(conscience, new Random(1));
-        OtherNode here = new OtherNode(Optional.of(NodeFacts.NOTHING), 0, true, false);
-        conscience.others(List.of(other), Map.of(own.node(), here, other.node(),
-                new OtherNode(Optional.of(NodeFacts.NOTHING), 0, false, false)));
+        NodeHealth here = new NodeHealth(Optional.of(NodeFacts.UNKNOWN), 0, true, false);
+        conscience.updatePeers(List.of(other), Map.of(own.node(), here, other.node(),
+                new NodeHealth(Optional.of(NodeFacts.UNKNOWN), 0, false, false)));
         assertThatThrownBy(() -> placement.place(TWO, Set.of()))
                 .isInstanceOf(ObjectStoreException.Unavailable.class).hasMessageContaining("does not answer");
-        conscience.others(List.of(), Map.of(own.node(), here, other.node(),
-                new OtherNode(Optional.empty(), 0, true, false)));
+        conscience.updatePeers(List.of(), Map.of(own.node(), here, other.node(),
+                new NodeHealth(Optional.empty(), 0, true, false)));
         assertThatThrownBy(() -> placement.place(TWO, Set.of())).as("this node has just begun")
                 .isInstanceOf(ObjectStoreException.Unavailable.class);
-        conscience.others(List.of(other), Map.of(own.node(), here, other.node(), here));
+        conscience.updatePeers(List.of(other), Map.of(own.node(), here, other.node(), here));
         assertThatThrownBy(() -> placement.place(TWO, Set.of(other.id()))).as("only this write has noticed")
                 .isInstanceOf(ObjectStoreException.Unavailable.class);
-        other.become(Conscience.SILENT);
-        conscience.others(List.of(other), Map.of(own.node(), here, other.node(), here));
+        other.become(Conscience.NODE_UNREACHABLE);
+        conscience.updatePeers(List.of(other), Map.of(own.node(), here, other.node(), here));
         assertThatThrownBy(() -> placement.place(TWO, Set.of())).as("only its volume shows the silence so far")
                 .isInstanceOf(ObjectStoreException.Unavailable.class);
-        conscience.others(List.of(other), Map.of(own.node(), here, other.node(),
-                new OtherNode(Optional.of(NodeFacts.NOTHING), 0, false, true)));
+        conscience.updatePeers(List.of(other), Map.of(own.node(), here, other.node(),
+                new NodeHealth(Optional.of(NodeFacts.UNKNOWN), 0, false, true)));
         assertThatThrownBy(() -> placement.place(TWO, Set.of()))
                 .isInstanceOf(ObjectStoreException.InsufficientStorage.class);
     }
@@ -165,14 +165,14 @@ class PlacementTest {
         StatusOnlyVolume flashOfOne = new StatusOnlyVolume(one, 100, 90);
         StatusOnlyVolume diskOfOne = new StatusOnlyVolume(one, 100, 90);
         StatusOnlyVolume flashOfTwo = new StatusOnlyVolume(two, 100, 90);
-        Conscience conscience = new Conscience(List.of(flashOfOne, diskOfOne), NodeFacts.NOTHING, Scoring.USUAL,
+        Conscience conscience = new Conscience(List.of(flashOfOne, diskOfOne), NodeFacts.UNKNOWN, Scoring.DEFAULT,
                 Set.of(), InstantSource.fixed(Instant.EPOCH));
-        conscience.others(List.of(flashOfTwo), Map.of(one,
-                new OtherNode(Optional.of(new NodeFacts(0, "", Map.of(),
+        conscience.updatePeers(List.of(flashOfTwo), Map.of(one,
+                new NodeHealth(Optional.of(new NodeFacts(0, "", Map.of(),
                         Map.of(flashOfOne.id(), Set.of("flash"), diskOfOne.id(), Set.of("disk")), Map.of(), Map.of())),
                         0, true,
                         false),
-                two, new OtherNode(Optional.of(new NodeFacts(0, "", Map.of(),
+                two, new NodeHealth(Optional.of(new NodeFacts(0, "", Map.of(),
                         Map.of(flashOfTwo.id(), Set.of("flash")), Map.of(), Map.of())), 0, true, false)));
         ChunkId chunk = new ChunkId("0".repeat(32));
         ChunkReplica first = new ChunkReplica(chunk, one, flashOfOne.id());
@@ -181,7 +181,7 @@ class PlacementTest {
         Placement.Arrangement now = new Placement(conscience, new Random(1))
                 .arrange(StoragePolicy.parse("copies(2) on disk"), List.of(first, second), List.of(), Set.of());
 
-        assertThat(now.fresh()).containsExactly(diskOfOne);
+        assertThat(now.newVolumes()).containsExactly(diskOfOne);
         assertThat(now.staying()).containsExactly(second);
     }
 
@@ -232,19 +232,19 @@ class PlacementTest {
                 .forEach((nodes, expected) -> {
                     List<StatusOnlyVolume> volumes = IntStream.range(0, 4 * nodes)
                             .mapToObj(i -> new StatusOnlyVolume(new NodeId(new UUID(1, i / 4)), 100, 90)).toList();
-                    Conscience conscience = new Conscience(volumes.subList(0, 4), NodeFacts.NOTHING, Scoring.USUAL,
+                    Conscience conscience = new Conscience(volumes.subList(0, 4), NodeFacts.UNKNOWN, Scoring.DEFAULT,
                             Set.of(), InstantSource.fixed(Instant.EPOCH));
-                    conscience.others(volumes.subList(4, volumes.size()),
+                    conscience.updatePeers(volumes.subList(4, volumes.size()),
                             volumes.stream().map(ChunkVolume::node).distinct().collect(Collectors.toMap(node -> node,
-                                    _ -> new OtherNode(Optional.of(NodeFacts.NOTHING), 0, true, false))));
+                                    _ -> new NodeHealth(Optional.of(NodeFacts.UNKNOWN), 0, true, false))));
                     Placement placement = new Placement(conscience, new Random(1));
                     for (int round = 0; round < 50; round++) {
                         List<ChunkVolume> chosen = placement.choose(policy, Set.of());
                         assertThat(chosen).doesNotHaveDuplicates();
                         assertThat(Redundancy.of(4, chosen.stream().map(ChunkVolume::node).toList()))
                                 .isEqualTo(expected);
-                        assertThat(placement.isEnough(policy.security(), chosen)).isEqualTo(nodes > 2);
-                        assertThat(placement.isEnough(policy.security(), chosen.subList(1, chosen.size())))
+                        assertThat(placement.hasWriteQuorum(policy.security(), chosen)).isEqualTo(nodes > 2);
+                        assertThat(placement.hasWriteQuorum(policy.security(), chosen.subList(1, chosen.size())))
                                 .isEqualTo(nodes == 6);
                     }
                 });
@@ -254,10 +254,10 @@ class PlacementTest {
     void aMissingFragmentWaitsForAVolumeOfItsSlot() {
         Placement placement = over(empty);
 
-        assertThat(placement.arrange(StoragePolicy.parse("erasure(2+1)"), List.of(), List.of(), Set.of()).fresh())
+        assertThat(placement.arrange(StoragePolicy.parse("erasure(2+1)"), List.of(), List.of(), Set.of()).newVolumes())
                 .hasSize(1);
         assertThat(
-                placement.arrange(StoragePolicy.parse("erasure(2+1) on disk"), List.of(), List.of(), Set.of()).fresh())
+                placement.arrange(StoragePolicy.parse("erasure(2+1) on disk"), List.of(), List.of(), Set.of()).newVolumes())
                 .isEmpty();
     }
 

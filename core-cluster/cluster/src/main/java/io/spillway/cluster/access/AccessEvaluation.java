@@ -33,9 +33,9 @@ import io.spillway.policy.access.Statement;
 public final class AccessEvaluation {
     public static final String BYPASS = "s3:BypassGovernanceRetention";
     /** The owner always keeps these permissions, so that no policy can lock it out permanently. */
-    private static final Set<String> POLICY_REPAIR = Set.of("s3:GetBucketPolicy", "s3:PutBucketPolicy",
+    private static final Set<String> POLICY_ADMIN_PERMISSIONS = Set.of("s3:GetBucketPolicy", "s3:PutBucketPolicy",
             "s3:DeleteBucketPolicy");
-    private static final Set<String> OF_INITIATOR = Set.of("s3:AbortMultipartUpload", "s3:ListMultipartUploadParts");
+    private static final Set<String> INITIATOR_PERMISSIONS = Set.of("s3:AbortMultipartUpload", "s3:ListMultipartUploadParts");
 
     private final AccountPrincipal caller;
     private final Resource resource;
@@ -43,7 +43,7 @@ public final class AccessEvaluation {
     private final Optional<ObjectStat> object;
     private final List<String> arns;
     private final ConditionKeys keys = new ConditionKeys();
-    private final Authoriser.Stored stored;
+    private final Authoriser.ResourceState stored;
     private final Action action;
     private final Optional<Initiator> initiator;
 
@@ -59,7 +59,7 @@ public final class AccessEvaluation {
     }
 
     public AccessEvaluation(AccountPrincipal caller, Consumer<ConditionKeys> request, Action action, Resource resource,
-            Authoriser.Stored stored) throws ObjectStoreException {
+            Authoriser.ResourceState stored) throws ObjectStoreException {
         this.caller = caller;
         this.action = action;
         this.resource = resource;
@@ -71,7 +71,7 @@ public final class AccessEvaluation {
                 : Optional.empty();
         this.arns = switch (caller.identity()) {
             case Identity.Anonymous _ -> List.of();
-            case Identity.Account _ -> List.of(AccessQuery.root(caller.account().value()));
+            case Identity.Account _ -> List.of(AccessQuery.rootArn(caller.account().value()));
             case Identity.Iam user -> user.arns();
         };
         request.accept(keys);
@@ -107,7 +107,7 @@ public final class AccessEvaluation {
             return decision;
         }
         keys.replace(Map.of("s3:prefix", List.of(missing.key().value())));
-        return decide("s3:ListBucket", missing.container().local());
+        return decide("s3:ListBucket", missing.container().localName());
     }
 
     public Decision decide(String permission) {
@@ -116,9 +116,9 @@ public final class AccessEvaluation {
                         List.of(object.flatMap(ObjectStat::publicId).orElse(version).toString()))));
         return decide(permission, switch (resource) {
             case Resource.AccountResource _ -> "*";
-            case Resource.ContainerResource whole -> whole.container().local();
-            case Resource.PrefixResource listed -> listed.container().local();
-            case Resource.ObjectResource one -> one.container().local() + "/" + one.key().value();
+            case Resource.ContainerResource whole -> whole.container().localName();
+            case Resource.PrefixResource listed -> listed.container().localName();
+            case Resource.ObjectResource one -> one.container().localName() + "/" + one.key().value();
         });
     }
 
@@ -128,8 +128,8 @@ public final class AccessEvaluation {
         }
         AccessQuery query = new AccessQuery(caller.isAnonymous() ? "" : caller.account().value(), arns, permission,
                 "arn:aws:s3:::" + path, keys::get);
-        if (POLICY_REPAIR.contains(permission) && caller.identity() instanceof Identity.Account
-                && isOf(resource.owner())) {
+        if (POLICY_ADMIN_PERMISSIONS.contains(permission) && caller.identity() instanceof Identity.Account
+                && callerBelongsTo(resource.owner())) {
             return new Decision(Effect.ALLOW, "the bucket's owner may always manage its policy");
         }
         Optional<Identity.Iam> user = Optional.of(caller.identity()).filter(Identity.Iam.class::isInstance)
@@ -143,7 +143,7 @@ public final class AccessEvaluation {
         if (denial.isPresent()) {
             return new Decision(Effect.EXPLICIT_DENY, denial.get() + " denies it");
         }
-        if (bucket.requesterPays() && !isOf(resource.owner())
+        if (bucket.requesterPays() && !callerBelongsTo(resource.owner())
                 && (caller.isAnonymous() || !keys.get("s3:x-amz-request-payer").contains("requester"))) {
             return new Decision(Effect.IMPLICIT_DENY,
                     "a Requester Pays bucket needs a signed request with x-amz-request-payer");
@@ -151,16 +151,16 @@ public final class AccessEvaluation {
         if (session.filter(List::isEmpty).isPresent()) {
             return new Decision(Effect.IMPLICIT_DENY, "no session policy allows it");
         }
-        if (OF_INITIATOR.contains(permission) && initiator.filter(found -> found.includes(caller)).isPresent()) {
+        if (INITIATOR_PERMISSIONS.contains(permission) && initiator.filter(found -> found.includes(caller)).isPresent()) {
             return new Decision(Effect.ALLOW, "the caller began the upload");
         }
-        return allowance(query, own, ofBucket.orElse(List.of()));
+        return evaluateAllows(query, own, ofBucket.orElse(List.of()));
     }
 
     /** @param own the allowing statements of the caller's policies; empty if it needs none */
-    private Decision allowance(AccessQuery query, Optional<List<Statement>> own, List<Statement> ofBucket) {
+    private Decision evaluateAllows(AccessQuery query, Optional<List<Statement>> own, List<Statement> ofBucket) {
         Optional<Permission> onObject = objectPermission(query.action()).filter(_ -> object.isPresent());
-        Acl acl = bucket.effective(
+        Acl acl = bucket.effectiveAcl(
                 onObject.isPresent() ? object.orElseThrow().attributes().system(Acl.NAME) : bucket.storedAcl(),
                 resource.owner());
         if (caller.isAnonymous() && onObject.equals(Optional.of(Permission.READ))
@@ -168,7 +168,7 @@ public final class AccessEvaluation {
                         .filter(envelope -> envelope.encryption().kind() == Encryption.Kind.KMS).isPresent()) {
             return new Decision(Effect.IMPLICIT_DENY, "an object with SSE-KMS needs a signed request");
         }
-        boolean owns = isOf(acl.owner());
+        boolean owns = callerBelongsTo(acl.owner());
         boolean delegated = own.filter(List::isEmpty).isEmpty();
         if (owns && delegated) {
             return new Decision(Effect.ALLOW, own.map(allowing -> allowing.getFirst() + " allows it")
@@ -183,9 +183,9 @@ public final class AccessEvaluation {
             return new Decision(Effect.IMPLICIT_DENY,
                     "no identity policy allows it, which access across accounts needs");
         }
-        boolean restricted = !owns && bucket.has(BucketAccess.Block.RestrictPublicBuckets) && bucket.hasPublicPolicy();
+        boolean restricted = !owns && bucket.isBlockEnabled(BucketAccess.Block.RestrictPublicBuckets) && bucket.hasPublicPolicy();
         Optional<String> byPolicy = ofBucket.stream().filter(
-                statement -> !restricted && acl.owner().equals(resource.owner()) && (!owns || statement.names(query)))
+                statement -> !restricted && acl.owner().equals(resource.owner()) && (!owns || statement.namesCaller(query)))
                 .findFirst().map(statement -> statement + " allows it");
         Optional<String> byAcl = onObject
                 .or(() -> bucketPermission(query.action())).flatMap(needed -> acl.grants().stream()
@@ -205,7 +205,7 @@ public final class AccessEvaluation {
         return policies.stream().flatMap(policy -> policy.matching(query).stream()).toList();
     }
 
-    private boolean isOf(AccountName account) {
+    private boolean callerBelongsTo(AccountName account) {
         return !caller.isAnonymous() && caller.account().equals(account);
     }
 

@@ -55,7 +55,7 @@ public final class AccessExplanation {
 
     /** Whether the policy, the bucket's ACL or the named object's ACL is public, and not overridden by the public access block. */
     public boolean isPublic() throws ObjectStoreException {
-        return settings().hasPublicPolicy() && !settings().has(BucketAccess.Block.RestrictPublicBuckets)
+        return settings().hasPublicPolicy() && !settings().isBlockEnabled(BucketAccess.Block.RestrictPublicBuckets)
                 || acls().values().stream().anyMatch(Acl::isPublic);
     }
 
@@ -63,9 +63,9 @@ public final class AccessExplanation {
         BucketAccess bucket = settings();
         Map<String, Acl> acls = new TreeMap<>();
         if (bucket.hasAcls()) {
-            acls.put("the bucket's ACL", bucket.effective(bucket.storedAcl(), owner()));
+            acls.put("the bucket's ACL", bucket.effectiveAcl(bucket.storedAcl(), owner()));
             stored().object().ifPresent(object -> acls.put("the object's ACL",
-                    bucket.effective(object.attributes().system(Acl.NAME), owner())));
+                    bucket.effectiveAcl(object.attributes().system(Acl.NAME), owner())));
         }
         return acls;
     }
@@ -76,7 +76,7 @@ public final class AccessExplanation {
                 && entry.rights().container().orElse(container.name()).equals(container.name()))
                 .forEach(entry -> grants.add(new Grant(entry.id(), entry.rights().toString(), "a key of the owner")));
         settings().policy().ifPresent(policy -> policy.statements()
-                .forEach(statement -> grants.add(new Grant(statement.who(), statement.what(), statement.toString()))));
+                .forEach(statement -> grants.add(new Grant(statement.describePrincipals(), statement.describeEffect(), statement.toString()))));
         acls().forEach((source, acl) -> acl.grants()
                 .forEach(grant -> grants.add(new Grant(grant.grantee(), grant.permission().name(), source))));
         return grants;

@@ -24,7 +24,7 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ContainerRows;
 import io.spillway.cluster.directory.ObjectVersion;
 /** What the directory holds about the target of one call. An object is looked up once, so the version that was authorised is the one that is served. */
-public final class StoredAccess implements Authoriser.Stored {
+public final class StoredAccess implements Authoriser.ResourceState {
     private static final String UPLOAD_KEYS = "upload-keys";
 
     /** Keyed by the identity of an open bucket's documents, so it is bounded as open buckets are. */
@@ -61,7 +61,7 @@ public final class StoredAccess implements Authoriser.Stored {
 
     @Override
     public BucketAccess bucket() throws ObjectStoreException {
-        Map<String, String> documents = rows.documents().applied(container.ref());
+        Map<String, String> documents = rows.documents().appliedDocuments(container.ref());
         return documents.isEmpty() ? BucketAccess.DEFAULT : Parsed.CACHE.get(documents, BucketAccess::of);
     }
 
@@ -124,7 +124,7 @@ public final class StoredAccess implements Authoriser.Stored {
         if (!bucket.hasAcls() && acl.grantsToOthers()) {
             throw new ObjectStoreException.AclsDisabled();
         }
-        if (acl.isPublic() && bucket.has(BucketAccess.Block.BlockPublicAcls)) {
+        if (acl.isPublic() && bucket.isBlockEnabled(BucketAccess.Block.BlockPublicAcls)) {
             throw new ObjectStoreException.PublicAccessBlocked(BucketAccess.Block.BlockPublicAcls);
         }
         return acl.encode(bucketOwner).filter(_ -> bucket.hasAcls());
@@ -140,6 +140,6 @@ public final class StoredAccess implements Authoriser.Stored {
             context.access().keys().accept(keys);
         }
         return ofNewObject(context, attributes).withSystem(UPLOAD_KEYS,
-                Optional.of(keys.ofNewObject()).filter(text -> !text.isEmpty()));
+                Optional.of(keys.encodeNewObjectKeys()).filter(text -> !text.isEmpty()));
     }
 }

@@ -22,13 +22,13 @@ import io.spillway.cluster.directory.engine.UsageDirectory;
  * running requests.
  */
 public final class QuotaCheck implements Authoriser {
-    private static final long FRESH_NANOS = 1_000_000_000;
+    private static final long CACHE_TTL_NANOS = 1_000_000_000;
     /** The cache is cleared when it reaches this size. */
-    private static final int KEPT = 10_000;
+    private static final int MAX_CACHED_ACCOUNTS = 10_000;
 
     private final Authoriser next;
     private final UsageDirectory directory;
-    private final Supplier<Map<ContainerRef, Long>> stillRead;
+    private final Supplier<Map<ContainerRef, Long>> pinnedBytes;
     private final Map<AccountName, Verdict> verdicts = new ConcurrentHashMap<>();
 
     /** Why an account may have no more bytes, objects, or open uploads. */
@@ -50,15 +50,15 @@ public final class QuotaCheck implements Authoriser {
         }
     }
 
-    /** @param stillRead each container's deleted bytes that are still being read */
-    public QuotaCheck(Authoriser next, UsageDirectory directory, Supplier<Map<ContainerRef, Long>> stillRead) {
+    /** @param pinnedBytes each container's deleted bytes that are still being read */
+    public QuotaCheck(Authoriser next, UsageDirectory directory, Supplier<Map<ContainerRef, Long>> pinnedBytes) {
         this.next = next;
         this.directory = directory;
-        this.stillRead = stillRead;
+        this.pinnedBytes = pinnedBytes;
     }
 
     @Override
-    public void authorise(RequestContext context, Action action, Resource resource, Stored stored)
+    public void authorise(RequestContext context, Action action, Resource resource, ResourceState stored)
             throws ObjectStoreException {
         next.authorise(context, action, resource, stored);
         if (action == Action.WRITE_OBJECT || action == Action.BEGIN_UPLOAD || action == Action.COMPLETE_UPLOAD) {
@@ -72,35 +72,35 @@ public final class QuotaCheck implements Authoriser {
     private Verdict verdict(AccountName account) {
         Verdict known = verdicts.get(account);
         long now = System.nanoTime();
-        if (known != null && now - known.at < FRESH_NANOS) {
+        if (known != null && now - known.at < CACHE_TTL_NANOS) {
             return known;
         }
-        if (verdicts.size() >= KEPT) {
+        if (verdicts.size() >= MAX_CACHED_ACCOUNTS) {
             verdicts.clear();
         }
-        Map<Limit, Long> most = directory.limits(account);
-        Map<Limit, Long> held = new EnumMap<>(directory.holdings(account));
-        long deleted = stillRead(account);
+        Map<Limit, Long> limits = directory.limits(account);
+        Map<Limit, Long> held = new EnumMap<>(directory.usageByLimit(account));
+        long deleted = pinnedBytes(account);
         held.merge(Limit.BYTES, deleted, Long::sum);
-        Verdict fresh = new Verdict(now, refusal(account, Limit.BYTES, "bytes", most, held).map(reason -> deleted == 0
+        Verdict fresh = new Verdict(now, refusal(account, Limit.BYTES, "bytes", limits, held).map(reason -> deleted == 0
                 ? reason
                 : reason + "; " + deleted + " of the bytes belong to deleted objects that are still being read"),
-                refusal(account, Limit.OBJECTS, "objects", most, held),
-                refusal(account, Limit.UPLOADS, "open multipart uploads", most, held));
+                refusal(account, Limit.OBJECTS, "objects", limits, held),
+                refusal(account, Limit.UPLOADS, "open multipart uploads", limits, held));
         verdicts.put(account, fresh);
         return fresh;
     }
 
-    private long stillRead(AccountName account) {
-        return stillRead.get().entrySet().stream()
+    private long pinnedBytes(AccountName account) {
+        return pinnedBytes.get().entrySet().stream()
                 .filter(entry -> directory.findContainer(entry.getKey())
                         .filter(container -> container.account().equals(account)).isPresent())
                 .mapToLong(Map.Entry::getValue).sum();
     }
 
-    private static Optional<String> refusal(AccountName account, Limit limit, String what, Map<Limit, Long> most,
+    private static Optional<String> refusal(AccountName account, Limit limit, String what, Map<Limit, Long> limits,
             Map<Limit, Long> held) {
-        Long may = most.get(limit);
+        Long may = limits.get(limit);
         Long has = held.getOrDefault(limit, 0L);
         return may == null || has < may
                 ? Optional.empty()

@@ -30,7 +30,7 @@ public final class Quotas {
     }
 
     /** An account's usage and limits. An absent limit means unlimited. */
-    public record AccountQuota(AccountName account, Map<Limit, Long> holds, Map<Limit, Long> may) {}
+    public record AccountQuota(AccountName account, Map<Limit, Long> usage, Map<Limit, Long> limits) {}
 
     /** Returns the quota and usage of every account, sorted by name. */
     public List<AccountQuota> accounts() {
@@ -38,7 +38,7 @@ public final class Quotas {
     }
 
     private AccountQuota account(AccountName account) {
-        return new AccountQuota(account, directory.holdings(account), directory.limits(account));
+        return new AccountQuota(account, directory.usageByLimit(account), directory.limits(account));
     }
 
     /**
@@ -46,7 +46,7 @@ public final class Quotas {
      *
      * @throws IllegalArgumentException if there is no such account
      */
-    public AccountQuota limit(AccountName account, Map<Limit, Optional<Long>> changes) throws ObjectStoreException {
+    public AccountQuota setLimits(AccountName account, Map<Limit, Optional<Long>> changes) throws ObjectStoreException {
         if (!directory.accounts().contains(account)) {
             throw new IllegalArgumentException(
                     "there is no account " + account + "; create it with spillway key create");
@@ -93,7 +93,7 @@ public final class Quotas {
      *
      * @throws IllegalArgumentException if another limit is named
      */
-    public ContainerQuota limit(ContainerName name, Map<Limit, Optional<Long>> changes) throws ObjectStoreException {
+    public ContainerQuota setLimits(ContainerName name, Map<Limit, Optional<Long>> changes) throws ObjectStoreException {
         if (!Set.of(Limit.OBJECTS, Limit.BYTES).containsAll(changes.keySet())) {
             throw new IllegalArgumentException("a bucket quota can limit only objects and bytes");
         }

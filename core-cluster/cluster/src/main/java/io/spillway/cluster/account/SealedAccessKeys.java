@@ -29,7 +29,7 @@ import io.spillway.cluster.directory.NamespaceCommand.RemoveAccessKey;
 import io.spillway.cluster.directory.NamespaceCommand.RemoveAccount;
 import io.spillway.cluster.directory.NamespaceCommand.SealAccessKeys;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.Remembered;
+import io.spillway.cluster.directory.RegistryCache;
 import io.spillway.cluster.directory.SealedSecret;
 import io.spillway.cluster.directory.namespace.NamespaceFile.SealedKey;
 import io.spillway.keys.MasterKey;
@@ -38,35 +38,35 @@ import org.jspecify.annotations.Nullable;
 /** Stores access keys encrypted in the directory, and caches them decrypted because every request needs one. */
 public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
     /** Each key takes about half a KB of memory. */
-    private static final int MOST = 10_000;
+    private static final int MAX_KEYS = 10_000;
     /** A sealed key takes about 100 bytes, and a log entry of the small profile holds 256 KiB. */
-    private static final int SEALED_AT_ONCE = 1000;
+    private static final int RESEAL_BATCH_SIZE = 1000;
 
     private final Directory directory;
     private final MasterKey master;
     private final InstantSource clock;
-    private final String first;
-    /** The decrypted keys, at most {@link #MOST}. */
-    private final Remembered<OpenKey> keys;
+    private final String rootKeyId;
+    /** The decrypted keys, at most {@link #MAX_KEYS}. */
+    private final RegistryCache<DecryptedKey> keys;
     /** Gives the site that manages a namespace's keys, if it is not this one. */
-    private volatile Function<NamespaceName, Optional<String>> owner = _ -> Optional.empty();
+    private volatile Function<NamespaceName, Optional<String>> primarySite = _ -> Optional.empty();
 
-    private record OpenKey(AccessKey key, KeyEntry entry, Optional<Instant> end) {
-        OpenKey(AccessKey key, KeyEntry entry) {
-            this(key, entry, entry.end());
+    private record DecryptedKey(AccessKey key, KeyEntry entry, Optional<Instant> end) {
+        DecryptedKey(AccessKey key, KeyEntry entry) {
+            this(key, entry, entry.validUntil());
         }
 
-        OpenKey stopped(Optional<Instant> at) {
-            return new OpenKey(key,
+        DecryptedKey stopped(Optional<Instant> at) {
+            return new DecryptedKey(key,
                     new KeyEntry(key.id(), key.account(), key.rights(), entry.created(), entry.expires(), at));
         }
     }
 
     private SealedAccessKeys(Directory directory, Supplier<List<SealedKey>> stored, MasterKey master,
-            InstantSource clock, String first) {
+            InstantSource clock, String rootKeyId) {
         this.directory = directory;
-        this.keys = new Remembered<>(directory, () -> open(stored.get(), master));
-        this.first = first;
+        this.keys = new RegistryCache<>(directory, () -> open(stored.get(), master));
+        this.rootKeyId = rootKeyId;
         this.master = master;
         this.clock = clock;
     }
@@ -74,16 +74,16 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
     /**
      * Loads the stored keys.
      *
-     * @param first the root key's ID; that key cannot be disabled or removed, which prevents a lockout
+     * @param rootKeyId the root key's ID; that key cannot be disabled or removed, which prevents a lockout
      */
     public static SealedAccessKeys open(Directory directory, Supplier<List<SealedKey>> stored, MasterKey master,
-            InstantSource clock, String first) {
-        return new SealedAccessKeys(directory, stored, master, clock, first);
+            InstantSource clock, String rootKeyId) {
+        return new SealedAccessKeys(directory, stored, master, clock, rootKeyId);
     }
 
-    private static Map<String, OpenKey> open(List<SealedKey> stored, MasterKey master) {
+    private static Map<String, DecryptedKey> open(List<SealedKey> stored, MasterKey master) {
         return stored.stream()
-                .collect(Collectors.toMap(SealedKey::id, key -> new OpenKey(open(key, master), key.entry())));
+                .collect(Collectors.toMap(SealedKey::id, key -> new DecryptedKey(open(key, master), key.entry())));
     }
 
     /**
@@ -91,12 +91,12 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
      *
      * @throws IllegalStateException naming one that was sealed with another master key
      */
-    public static void requireOpen(List<SealedKey> stored, MasterKey master) {
+    public static void requireDecryptable(List<SealedKey> stored, MasterKey master) {
         stored.forEach(key -> open(key, master));
     }
 
     private static AccessKey open(SealedKey key, MasterKey master) {
-        return new AccessKey(key.id(), master.open(key.secret(), purpose(key.id())), key.entry().account(),
+        return new AccessKey(key.id(), master.open(key.secret(), associatedData(key.id())), key.entry().account(),
                 key.entry().rights());
     }
 
@@ -106,11 +106,11 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
     }
 
     @Override
-    public synchronized void sealAgain() {
+    public synchronized void reseal() {
         Map<String, SealedSecret> batch = new HashMap<>();
-        for (OpenKey each : List.copyOf(keys.now().values())) {
-            batch.put(each.key.id(), master.seal(each.key.secret(), purpose(each.key.id())));
-            if (batch.size() == SEALED_AT_ONCE) {
+        for (DecryptedKey each : List.copyOf(keys.entries().values())) {
+            batch.put(each.key.id(), master.seal(each.key.secret(), associatedData(each.key.id())));
+            if (batch.size() == RESEAL_BATCH_SIZE) {
                 sealAgain(batch);
                 batch.clear();
             }
@@ -122,15 +122,15 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
         Outcome.Applied _ = directory.propose(new SealAccessKeys(secrets)).appliedTo("the access keys", "re-encrypted");
     }
 
-    private static String purpose(String id) {
+    private static String associatedData(String id) {
         return "access key " + id;
     }
 
     @Override
     public Optional<AccessKey> find(String id) {
-        OpenKey known = keys.now().get(id);
+        DecryptedKey known = keys.entries().get(id);
         if (known == null) {
-            known = madeElsewhere(id);
+            known = findAfterCatchUp(id);
         }
         return known == null || (known.end.isPresent() && !clock.instant().isBefore(known.end.get()))
                 ? Optional.empty()
@@ -139,15 +139,15 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
 
     /** When a key stops working; empty for never. One that was deleted has stopped. */
     public Optional<Instant> end(String id) {
-        OpenKey known = keys.now().get(id);
+        DecryptedKey known = keys.entries().get(id);
         return known == null ? Optional.of(Instant.EPOCH) : known.end;
     }
 
     /** Retries a lookup after catching up with the log, so that a new key works on every node at once. */
-    private @Nullable OpenKey madeElsewhere(String id) {
+    private @Nullable DecryptedKey findAfterCatchUp(String id) {
         try {
             directory.awaitCurrent();
-            return keys.now().get(id);
+            return keys.entries().get(id);
         } catch (ObjectStoreException.Unavailable _) {
             return null;
         }
@@ -155,93 +155,93 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
 
     @Override
     public synchronized void add(AccessKey key, Optional<Instant> expires) {
-        requireOwn(key.account());
+        requirePrimarySite(key.account());
         add(key, expires, Optional.empty(), Optional.empty());
     }
 
     @Override
     public synchronized void replace(String id, AccessKey successor, Instant end) {
-        requireOwn(successor.account());
-        OpenKey old = unexpired(id);
+        requirePrimarySite(successor.account());
+        DecryptedKey old = requireUnexpired(id);
         // Rotation never extends the life of the old key.
         Optional<Instant> sooner = old.entry.stopped().filter(end::isAfter).or(() -> Optional.of(end));
         add(successor, old.entry.expires(), Optional.of(id), sooner);
-        keys.now().put(id, old.stopped(sooner));
+        keys.entries().put(id, old.stopped(sooner));
     }
 
     private void add(AccessKey key, Optional<Instant> expires, Optional<String> successorOf,
             Optional<Instant> itsEnd) {
-        if (keys.now().size() >= MOST) {
-            throw new IllegalArgumentException("there are " + MOST + " access keys already; delete some");
+        if (keys.entries().size() >= MAX_KEYS) {
+            throw new IllegalArgumentException("there are " + MAX_KEYS + " access keys already; delete some");
         }
-        propose(key.id(), new AddAccessKey(key.id(), key.account(), master.seal(key.secret(), purpose(key.id())),
+        propose(key.id(), new AddAccessKey(key.id(), key.account(), master.seal(key.secret(), associatedData(key.id())),
                 key.rights(), expires, successorOf, itsEnd));
-        keys.now().put(key.id(), new OpenKey(key,
+        keys.entries().put(key.id(), new DecryptedKey(key,
                 new KeyEntry(key.id(), key.account(), key.rights(), clock.instant(), expires, Optional.empty())));
     }
 
     @Override
-    public synchronized void endAt(String id, Optional<Instant> end) {
-        requireOwn(known(id).key.account());
-        OpenKey old = end.isPresent() ? known(id) : unexpired(id);
+    public synchronized void disableAt(String id, Optional<Instant> end) {
+        requirePrimarySite(requireModifiable(id).key.account());
+        DecryptedKey old = end.isPresent() ? requireModifiable(id) : requireUnexpired(id);
         propose(id, new EndAccessKey(id, end));
-        keys.now().put(id, old.stopped(end));
+        keys.entries().put(id, old.stopped(end));
     }
 
     @Override
     public synchronized void remove(String id) {
-        requireOwn(known(id).key.account());
+        requirePrimarySite(requireModifiable(id).key.account());
         removeHere(id);
     }
 
     private void removeHere(String id) {
-        OpenKey _ = known(id);
+        DecryptedKey _ = requireModifiable(id);
         propose(id, new RemoveAccessKey(id));
-        keys.now().remove(id);
+        keys.entries().remove(id);
     }
 
     @Override
     public synchronized int removeAccount(AccountName account) {
-        requireOwn(account);
-        List<String> its = keys.now().values().stream().map(OpenKey::key).filter(key -> key.account().equals(account))
+        requirePrimarySite(account);
+        List<String> its = keys.entries().values().stream().map(DecryptedKey::key).filter(key -> key.account().equals(account))
                 .map(AccessKey::id).toList();
-        if (its.contains(first)) {
+        if (its.contains(rootKeyId)) {
             throw new IllegalArgumentException("account " + account
                     + " has the root access key, which the file credentials in the data directory names; it stays");
         }
         Outcome.Applied _ = directory.propose(new RemoveAccount(account)).appliedTo("account " + account, "removed");
-        its.forEach(keys.now()::remove);
+        its.forEach(keys.entries()::remove);
         return its.size();
     }
 
     /** Rejects local key changes while another site is primary, since keys are replicated from there. */
-    public void belongTo(Function<NamespaceName, Optional<String>> site) {
-        owner = site;
+    public void setPrimarySiteLookup(Function<NamespaceName, Optional<String>> site) {
+        primarySite = site;
     }
 
-    private void requireOwn(AccountName account) {
-        owner.apply(account.namespace()).ifPresent(site -> {
+    private void requirePrimarySite(AccountName account) {
+        primarySite.apply(account.namespace()).ifPresent(site -> {
             throw new IllegalArgumentException("access keys are managed at site " + site + "; change them there");
         });
     }
 
     /** Returns an existing key other than the root key, or throws. */
-    private OpenKey known(String id) {
-        if (id.equals(first)) {
+    private DecryptedKey requireModifiable(String id) {
+        if (id.equals(rootKeyId)) {
             throw new IllegalArgumentException("access key " + id
                     + " is the root key, named in the file credentials in the data directory, and is protected to"
                     + " prevent a lockout. To replace it, remove that file and restart, which creates a new root key;"
                     + " then delete this one");
         }
-        OpenKey known = keys.now().get(id);
+        DecryptedKey known = keys.entries().get(id);
         if (known == null) {
             throw new IllegalArgumentException("there is no access key " + id);
         }
         return known;
     }
 
-    private OpenKey unexpired(String id) {
-        OpenKey known = known(id);
+    private DecryptedKey requireUnexpired(String id) {
+        DecryptedKey known = requireModifiable(id);
         known.entry.expires().filter(expires -> !clock.instant().isBefore(expires)).ifPresent(expires -> {
             throw new IllegalArgumentException("access key " + id + " expired at " + expires
                     + " and cannot be used again; make another with \"spillway key create\"");
@@ -258,14 +258,14 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
     }
 
     /** Returns the ID of a key in the namespace other than the root key, if there is one. */
-    public synchronized Optional<String> made(NamespaceName namespace) {
+    public synchronized Optional<String> findNonRootKey(NamespaceName namespace) {
         return list().stream().filter(key -> namespace.contains(key.account())).map(KeyEntry::id)
-                .filter(id -> !id.equals(first)).min(Comparator.naturalOrder());
+                .filter(id -> !id.equals(rootKeyId)).min(Comparator.naturalOrder());
     }
 
     /** All keys of these accounts, with their secrets. */
-    public synchronized List<SharedKey> share(Predicate<AccountName> accounts) {
-        return keys.now().values().stream().filter(key -> accounts.test(key.key.account()))
+    public synchronized List<SharedKey> exportKeys(Predicate<AccountName> accounts) {
+        return keys.entries().values().stream().filter(key -> accounts.test(key.key.account()))
                 .map(key -> new SharedKey(key.entry, key.key.secret().reveal()))
                 .sorted(Comparator.comparing(key -> key.entry().id())).toList();
     }
@@ -275,24 +275,24 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
      *
      * @param accounts selects the replicated accounts
      */
-    public synchronized void takeOver(List<SharedKey> others, Predicate<AccountName> accounts) {
+    public synchronized void replaceKeys(List<SharedKey> others, Predicate<AccountName> accounts) {
         Set<String> wanted = others.stream().map(key -> key.entry().id()).collect(Collectors.toSet());
         list().stream().filter(key -> accounts.test(key.account()) && !wanted.contains(key.id()))
-                .forEach(key -> adopt(key.account(), key.id(), Optional.empty()));
+                .forEach(key -> applyReplicatedKey(key.account(), key.id(), Optional.empty()));
         others.stream().filter(key -> accounts.test(key.entry().account()))
-                .forEach(key -> adopt(key.entry().account(), key.entry().id(), Optional.of(key)));
+                .forEach(key -> applyReplicatedKey(key.entry().account(), key.entry().id(), Optional.of(key)));
     }
 
     public boolean isRoot(String id) {
-        return id.equals(first);
+        return id.equals(rootKeyId);
     }
 
     /** Stores or removes a key as the other site has. This site's root key stays as it is. */
-    public synchronized void adopt(AccountName account, String id, Optional<SharedKey> theirs) {
+    public synchronized void applyReplicatedKey(AccountName account, String id, Optional<SharedKey> theirs) {
         if (isRoot(id)) {
             return;
         }
-        OpenKey known = keys.now().get(id);
+        DecryptedKey known = keys.entries().get(id);
         if (known != null && !account.namespace().contains(known.key.account())) {
             throw new IllegalArgumentException("another namespace has an access key " + id);
         }
@@ -303,14 +303,14 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
         }
         theirs.ifPresent(key -> {
             KeyEntry entry = key.entry();
-            if (!keys.now().containsKey(id)) {
+            if (!keys.entries().containsKey(id)) {
                 add(new AccessKey(id, new Secret(key.secret()), account, entry.rights()), entry.expires(),
                         Optional.empty(), Optional.empty());
             }
-            OpenKey now = known(id);
+            DecryptedKey now = requireModifiable(id);
             if (!now.entry.stopped().equals(entry.stopped())) {
                 propose(id, new EndAccessKey(id, entry.stopped()));
-                keys.now().put(id, now.stopped(entry.stopped()));
+                keys.entries().put(id, now.stopped(entry.stopped()));
             }
         });
     }
@@ -321,7 +321,7 @@ public final class SealedAccessKeys implements AccessKeyRegister, SecretStore {
 
     @Override
     public List<KeyEntry> list() {
-        return keys.now().values().stream().map(OpenKey::entry)
+        return keys.entries().values().stream().map(DecryptedKey::entry)
                 .sorted(Comparator.comparing(KeyEntry::account).thenComparing(KeyEntry::id)).toList();
     }
 }

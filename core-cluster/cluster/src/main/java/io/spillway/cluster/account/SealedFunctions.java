@@ -33,7 +33,7 @@ public final class SealedFunctions implements FunctionRows, SecretStore {
     }
 
     @Override
-    public Object stamp() {
+    public Object changeStamp() {
         return directory.functionStamp();
     }
 
@@ -60,8 +60,8 @@ public final class SealedFunctions implements FunctionRows, SecretStore {
     public Optional<String> find(String name) throws ObjectStoreException.Damaged {
         String row = ChangeFunctions.PREFIX + name;
         try {
-            return directory.texts().find(row)
-                    .map(value -> SealedTexts.open(master, row, value));
+            return directory.stateStore().find(row)
+                    .map(value -> SealedStateStore.open(master, row, value));
         } catch (DamagedRowException | IllegalStateException e) {
             throw new ObjectStoreException.Damaged("the row " + row + " cannot be read: " + e.getMessage());
         }
@@ -90,7 +90,7 @@ public final class SealedFunctions implements FunctionRows, SecretStore {
         Optional<SealedSite> primary = directory.site(account.namespace())
                 .filter(site -> site.role() != SealedSite.Role.WRITES);
         if (primary.isPresent()) {
-            throw ObjectStoreException.ReadOnly.follows("site " + primary.get().name());
+            throw ObjectStoreException.ReadOnly.secondarySite("site " + primary.get().name());
         }
     }
 
@@ -106,7 +106,7 @@ public final class SealedFunctions implements FunctionRows, SecretStore {
     }
 
     /** Stores a row of the primary site; an empty one is removed. */
-    public synchronized void adopt(String name, String value) throws ObjectStoreException {
+    public synchronized void applyReplicatedRow(String name, String value) throws ObjectStoreException {
         AccountName account = account(name);
         Outcome.Applied _ = directory
                 .propose(new ChangeFunctions(account, seal(account, Map.of(id(name), value)), !value.isEmpty()))
@@ -119,7 +119,7 @@ public final class SealedFunctions implements FunctionRows, SecretStore {
     }
 
     @Override
-    public synchronized void sealAgain() throws IOException {
+    public synchronized void reseal() throws IOException {
         try {
             for (String name : names("")) {
                 Optional<String> value = isModule(name) ? Optional.empty() : intact(name);
@@ -136,7 +136,7 @@ public final class SealedFunctions implements FunctionRows, SecretStore {
         Map<String, String> sealed = new HashMap<>(rows);
         sealed.replaceAll((id, value) -> value.isEmpty()
                 ? value
-                : SealedTexts.seal(master, ChangeFunctions.PREFIX + account + "/" + id, value));
+                : SealedStateStore.seal(master, ChangeFunctions.PREFIX + account + "/" + id, value));
         return sealed;
     }
 

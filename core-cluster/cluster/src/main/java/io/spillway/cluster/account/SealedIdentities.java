@@ -37,7 +37,7 @@ public final class SealedIdentities implements SecretStore {
     /** The limit is in UTF-8 bytes, and lets an encrypted document fit one log entry of the small profile. */
     public static final int MAX_DOCUMENT_BYTES = 96 << 10;
     private static final int MAX_BATCH_CHARACTERS = 160 << 10;
-    private static final int ATTEMPTS = 10;
+    private static final int MAX_ATTEMPTS = 10;
     /** Stands for a revision that cannot be read. */
     private static final String DAMAGED = "damaged";
     /** Shared in place of damaged documents, so that the standby keeps its copy. No stored document is empty. */
@@ -73,8 +73,8 @@ public final class SealedIdentities implements SecretStore {
     public Map<AccountName, String> revisions() {
         Map<AccountName, String> revisions = new TreeMap<>();
         try {
-            directory.texts().all(IdentityRows.REVISIONS).forEach((name, revision) -> revisions
-                    .put(new AccountName(name.substring(IdentityRows.REVISIONS.length())), revision));
+            directory.stateStore().list(IdentityRows.REVISION_PREFIX).forEach((name, revision) -> revisions
+                    .put(new AccountName(name.substring(IdentityRows.REVISION_PREFIX.length())), revision));
         } catch (DamagedRowException _) {
             directory.accounts()
                     .forEach(account -> revision(account).ifPresent(revision -> revisions.put(account, revision)));
@@ -84,7 +84,7 @@ public final class SealedIdentities implements SecretStore {
 
     private Optional<String> revision(AccountName account) {
         try {
-            return directory.texts().find(IdentityRows.REVISIONS + account);
+            return directory.stateStore().find(IdentityRows.REVISION_PREFIX + account);
         } catch (DamagedRowException _) {
             return Optional.of(DAMAGED);
         }
@@ -104,10 +104,10 @@ public final class SealedIdentities implements SecretStore {
 
     /** Returns the account's decrypted documents by ID. */
     public Map<String, String> documents(AccountName account) {
-        String prefix = IdentityRows.documents(account);
+        String prefix = IdentityRows.documentPrefix(account);
         Map<String, String> documents = new TreeMap<>();
-        directory.texts().all(prefix).forEach((name, sealed) -> documents.put(name.substring(prefix.length()),
-                SealedTexts.open(master, name, sealed)));
+        directory.stateStore().list(prefix).forEach((name, sealed) -> documents.put(name.substring(prefix.length()),
+                SealedStateStore.open(master, name, sealed)));
         return documents;
     }
 
@@ -155,7 +155,7 @@ public final class SealedIdentities implements SecretStore {
             String id = document.getKey();
             String sealed = document.getValue().isEmpty()
                     ? ""
-                    : SealedTexts.seal(master, IdentityRows.documents(account) + id, document.getValue());
+                    : SealedStateStore.seal(master, IdentityRows.documentPrefix(account) + id, document.getValue());
             if (id.length() + sealed.length() > room) {
                 batches.add(new HashMap<>());
                 room = MAX_BATCH_CHARACTERS;
@@ -172,14 +172,14 @@ public final class SealedIdentities implements SecretStore {
     }
 
     @Override
-    public void sealAgain() throws IOException {
+    public void reseal() throws IOException {
         for (AccountName account : revisions().keySet()) {
             update(account, documents -> documents);
         }
     }
 
     /** The decrypted documents of these accounts, for the standby; empty below the format level that has any. */
-    public Optional<Map<String, Map<String, String>>> share(Predicate<AccountName> accounts) {
+    public Optional<Map<String, Map<String, String>>> exportDocuments(Predicate<AccountName> accounts) {
         return isSupported()
                 ? Optional.of(revisions().keySet().stream().filter(accounts)
                         .collect(Collectors.toMap(AccountName::value,
@@ -189,7 +189,7 @@ public final class SealedIdentities implements SecretStore {
     }
 
     /** Gives these accounts exactly the documents that the primary has shared, if the format level allows any. */
-    public void takeOver(Map<String, Map<String, String>> shared, Predicate<AccountName> accounts) throws IOException {
+    public void replaceDocuments(Map<String, Map<String, String>> shared, Predicate<AccountName> accounts) throws IOException {
         Set<AccountName> known = new HashSet<>(revisions().keySet());
         shared.keySet().forEach(account -> known.add(new AccountName(account)));
         for (AccountName account : known) {
@@ -236,9 +236,9 @@ public final class SealedIdentities implements SecretStore {
 
     private void update(AccountName account, UnaryOperator<Map<String, String>> changes) throws IOException {
         try {
-            for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
                 awaitCurrent();
-                String revision = directory.texts().find(IdentityRows.REVISIONS + account)
+                String revision = directory.stateStore().find(IdentityRows.REVISION_PREFIX + account)
                         .orElse(IdentityRows.NEW_ACCOUNT);
                 if (store(account, revision, changes.apply(documents(account)))) {
                     return;

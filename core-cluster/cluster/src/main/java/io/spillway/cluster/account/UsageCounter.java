@@ -14,29 +14,29 @@ public final class UsageCounter implements AutoCloseable {
     /**
      * Batches are small, so that container files stay open until their counts are stored and writes wait only briefly.
      */
-    private static final int CONTAINERS_AT_ONCE = 32;
+    private static final int CONTAINER_BATCH_SIZE = 32;
     /** Every node applies every group's counts. With many groups, those that no quota needs are taken in one of so many rounds. */
-    private static final int LAZY_ROUNDS = 10;
+    private static final int PASSES_PER_FULL_COUNT = 10;
 
     private final UsageDirectory directory;
     private final PeriodicTask task;
     private volatile boolean closed;
     private long rounds;
 
-    /** @param every the pause between passes, which lets many changes be counted together */
-    public UsageCounter(UsageDirectory directory, Duration every) {
+    /** @param interval the pause between passes, which lets many changes be counted together */
+    public UsageCounter(UsageDirectory directory, Duration interval) {
         this.directory = directory.led();
-        this.task = PeriodicTask.of("account-usage", every, this::round);
+        this.task = PeriodicTask.of("account-usage", interval, this::runPass);
     }
 
-    private void round() throws ObjectStoreException {
-        if (directory.groups().led().isEmpty()) {
+    private void runPass() throws ObjectStoreException {
+        if (directory.groups().ledTerms().isEmpty()) {
             return;
         }
-        if (rounds++ % LAZY_ROUNDS == 0 || directory.groups().leadsAll()) {
+        if (rounds++ % PASSES_PER_FULL_COUNT == 0 || directory.groups().leadsAll()) {
             int _ = catchUp();
         } else {
-            directory.countUsageForQuotas(CONTAINERS_AT_ONCE);
+            directory.countUsageForQuotas(CONTAINER_BATCH_SIZE);
         }
     }
 
@@ -49,9 +49,9 @@ public final class UsageCounter implements AutoCloseable {
         int total = 0;
         int counted;
         do {
-            counted = directory.countUsage(CONTAINERS_AT_ONCE);
+            counted = directory.countUsage(CONTAINER_BATCH_SIZE);
             total += counted;
-        } while (counted == CONTAINERS_AT_ONCE && !closed);
+        } while (counted == CONTAINER_BATCH_SIZE && !closed);
         return total;
     }
 

@@ -62,7 +62,7 @@ final class BlockCipher {
     private void begin(int mode, long block, boolean last) throws GeneralSecurityException {
         switch (format) {
             case CTR -> cipher.init(mode, key,
-                    new IvParameterSpec(counter(AES_BLOCK, block * (CipherFormat.BLOCK / AES_BLOCK))));
+                    new IvParameterSpec(counter(AES_BLOCK, block * (CipherFormat.BLOCK_BYTES / AES_BLOCK))));
             case GCM -> {
                 cipher.init(mode, key, new GCMParameterSpec(Byte.SIZE * format.tagBytes(), counter(GCM_NONCE, block)));
                 cipher.updateAAD(new byte[]{(byte) (last ? 1 : 0)});

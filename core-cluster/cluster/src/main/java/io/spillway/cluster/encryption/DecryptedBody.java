@@ -10,9 +10,9 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 
 /** A range of the plaintext of one body. No byte of a block is returned before the block's tag has been verified. */
 public final class DecryptedBody {
-    private static final int BLOCK = CipherFormat.BLOCK;
+    private static final int BLOCK = CipherFormat.BLOCK_BYTES;
 
-    private final Supplier<ObjectStoreException.Damaged> altered;
+    private final Supplier<ObjectStoreException.Damaged> tamperedError;
     private final CipherFormat format;
     private final BlockCipher cipher;
     private final long size;
@@ -30,11 +30,11 @@ public final class DecryptedBody {
     }
 
     /**
-     * @param altered gives the error for bytes that fail authentication
+     * @param tamperedError gives the error for bytes that fail authentication
      * @param size of the body's plaintext
      */
-    public DecryptedBody(Supplier<ObjectStoreException.Damaged> altered, BodyKey key, long size, ByteRange range) {
-        this.altered = altered;
+    public DecryptedBody(Supplier<ObjectStoreException.Damaged> tamperedError, BodyKey key, long size, ByteRange range) {
+        this.tamperedError = tamperedError;
         this.size = size;
         this.range = range;
         format = key.format();
@@ -57,7 +57,7 @@ public final class DecryptedBody {
         int start = target.position();
         if (!stored.hasRemaining() && !plain.hasRemaining()) {
             // A short last block had to wait, because the block before it did not fit into the target.
-            open();
+            decryptBlock();
         }
         move(plain, target);
         while (target.position() == start && target.hasRemaining()) {
@@ -68,7 +68,7 @@ public final class DecryptedBody {
             ByteBuffer via = target.remaining() < BLOCK ? stored.limit(storedBlock()) : target;
             ByteBuffer arrived = via.slice(via.position(), (int) Math.min(via.remaining(), unread));
             if (source.read(arrived) < 0) {
-                throw altered.get();
+                throw tamperedError.get();
             }
             unread -= arrived.flip().remaining();
             decrypt(arrived, target);
@@ -82,7 +82,7 @@ public final class DecryptedBody {
             move(arrived, stored.limit(storedBlock()));
             move(plain, target);
             if (!stored.hasRemaining() && !plain.hasRemaining()) {
-                open();
+                decryptBlock();
             }
         }
         move(plain, target);
@@ -92,10 +92,10 @@ public final class DecryptedBody {
         return (int) Math.min(BLOCK, size - block * BLOCK) + format.tagBytes();
     }
 
-    private void open() throws ObjectStoreException {
+    private void decryptBlock() throws ObjectStoreException {
         long offset = block * BLOCK;
         if (!cipher.decrypt(block, size - offset <= BLOCK, stored.array(), stored.limit(), plain.array())) {
-            throw altered.get();
+            throw tamperedError.get();
         }
         plain.limit((int) Math.min(BLOCK, range.end() - offset)).position((int) Math.max(0, range.offset() - offset));
         stored.clear();
@@ -108,7 +108,7 @@ public final class DecryptedBody {
         from.position(from.position() + length);
     }
 
-    public static ObjectStoreException.Damaged altered(Object name) {
+    public static ObjectStoreException.Damaged tamperedError(Object name) {
         return new ObjectStoreException.Damaged(name
                 + " fails authentication: its stored bytes or encryption metadata were"
                 + " altered; write it again from another copy, and find out who can write to the disks and targets");

@@ -19,24 +19,24 @@ final class DecryptedContent implements ObjectContent {
     private final Envelope envelope;
     private final SecretKey key;
     private final List<Long> sizes;
-    private final Supplier<ObjectStoreException.Damaged> altered;
+    private final Supplier<ObjectStoreException.Damaged> tamperedError;
     private ByteRange range;
     private int next;
     private long nextStart;
     private @Nullable DecryptedBody body;
 
     DecryptedContent(ObjectContent stored, SecretKey key, Envelope envelope,
-            Supplier<ObjectStoreException.Damaged> altered) throws ObjectStoreException.Damaged {
-        this.altered = altered;
+            Supplier<ObjectStoreException.Damaged> tamperedError) throws ObjectStoreException.Damaged {
+        this.tamperedError = tamperedError;
         this.stored = stored;
         this.key = key;
         this.envelope = envelope;
         ObjectStat stat = stored.stat();
-        sizes = envelope.bodies(stat.size(), stat.partSizes());
+        sizes = envelope.bodyLengths(stat.size(), stat.partSizes());
         range = new ByteRange(0, stat.size());
-        if (!envelope.nonces().isEmpty() && !(PartNonces.fit(envelope, sizes.size())
+        if (!envelope.nonces().isEmpty() && !(PartNonces.areValid(envelope, sizes.size())
                 && sizes.stream().mapToLong(Long::longValue).sum() == stat.size())) {
-            throw altered.get();
+            throw tamperedError.get();
         }
     }
 
@@ -85,7 +85,7 @@ final class DecryptedContent implements ObjectContent {
             long to = Math.min(size, range.end() - nextStart);
             nextStart += size;
             if (from < to) {
-                body = new DecryptedBody(altered, new BodyKey(envelope, key, PartNonces.of(envelope, index)), size,
+                body = new DecryptedBody(tamperedError, new BodyKey(envelope, key, PartNonces.of(envelope, index)), size,
                         new ByteRange(from, to - from));
                 read = body.read(stored::read, target);
             }

@@ -17,7 +17,7 @@ public final class EncryptingSource implements ObjectSource {
     private final CipherFormat format;
     private final BlockCipher cipher;
     /** The buffer holds one byte more than a block, to detect whether the block is the last. */
-    private final ByteBuffer plain = ByteBuffer.allocate(CipherFormat.BLOCK + 1);
+    private final ByteBuffer plain = ByteBuffer.allocate(CipherFormat.BLOCK_BYTES + 1);
     private ByteBuffer stored = ByteBuffer.allocate(0);
     private long block;
 
@@ -50,7 +50,7 @@ public final class EncryptingSource implements ObjectSource {
         while (!last && plain.hasRemaining()) {
             last = source.read(plain) < 0;
         }
-        int length = Math.min(plain.position(), CipherFormat.BLOCK);
+        int length = Math.min(plain.position(), CipherFormat.BLOCK_BYTES);
         if (length == 0) {
             return false;
         }
@@ -65,7 +65,7 @@ public final class EncryptingSource implements ObjectSource {
 
     /** The client's checksums cover the plaintext. */
     @Override
-    public Map<ChecksumAlgorithm, byte[]> expected() {
+    public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
         return Map.of();
     }
 }

@@ -30,7 +30,7 @@ public final class ObjectEncryption {
     /** Returns what the request asks for, or else the default of the bucket, or else that of the node. */
     public Optional<Encryption> choose(ContainerEntry container, Encryption.Request request)
             throws ObjectStoreException {
-        String document = directory.documents().applied(container.ref()).get(BucketEncryption.KIND);
+        String document = directory.documents().appliedDocuments(container.ref()).get(BucketEncryption.KIND);
         BucketEncryption bucket = document == null ? BucketEncryption.NONE : BucketEncryption.parse(document);
         if (bucket.blocksCustomerKeys() && request.key().isPresent()) {
             throw new KeyRefused(KeyRefused.Reason.DENIED,
@@ -41,7 +41,7 @@ public final class ObjectEncryption {
     }
 
     /** Whether a copy of an object onto itself can keep the stored bytes. */
-    public boolean staysAsItIs(ContainerEntry container, ObjectAttributes stored, Encryption.Request request)
+    public boolean canKeepStoredBytes(ContainerEntry container, ObjectAttributes stored, Encryption.Request request)
             throws ObjectStoreException {
         return request.equals(Encryption.Request.NONE)
                 && choose(container, request).equals(Envelope.of(stored).map(Envelope::encryption));
@@ -70,7 +70,7 @@ public final class ObjectEncryption {
             holder = settings.vault().isPresent() && !keyId.isEmpty()
                     ? Envelope.KeyHolder.VAULT
                     : Envelope.KeyHolder.BUILT_IN;
-            key = service(holder).generate(container.account(), keyId, format.keyBytes());
+            key = keyService(holder).generate(container.account(), keyId, format.keyBytes());
             if (key.key().getEncoded().length != format.keyBytes()) {
                 throw new KeyRefused(KeyRefused.Reason.DENIED,
                         "the key service returned a data key of the wrong length; it must honour the parameter bits");
@@ -87,7 +87,7 @@ public final class ObjectEncryption {
         if (envelope.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(new BodyKey(envelope.get(), key("the upload", envelope.get(), ofCustomer),
+        return Optional.of(new BodyKey(envelope.get(), unwrapKey("the upload", envelope.get(), ofCustomer),
                 PartNonces.generate(envelope.get().format(), number)));
     }
 
@@ -110,10 +110,10 @@ public final class ObjectEncryption {
             Optional<SecretKey> ofCustomer = Envelope.checkCustomerKey(envelope, customerKey);
             return envelope.isEmpty()
                     ? stored
-                    : new DecryptedContent(stored, key(stored.stat().ref(), envelope.get(), ofCustomer), envelope.get(),
+                    : new DecryptedContent(stored, unwrapKey(stored.stat().ref(), envelope.get(), ofCustomer), envelope.get(),
                             () -> {
                                 onTampering.run();
-                                return DecryptedBody.altered(stored.stat().ref());
+                                return DecryptedBody.tamperedError(stored.stat().ref());
                             });
         } catch (ObjectStoreException | RuntimeException e) {
             stored.close();
@@ -121,17 +121,17 @@ public final class ObjectEncryption {
         }
     }
 
-    private SecretKey key(Object name, Envelope envelope, Optional<SecretKey> ofCustomer) throws ObjectStoreException {
+    private SecretKey unwrapKey(Object name, Envelope envelope, Optional<SecretKey> ofCustomer) throws ObjectStoreException {
         SecretKey key = ofCustomer.isPresent()
                 ? ofCustomer.get()
-                : service(envelope.holder()).unwrap(envelope.wrappedKey());
+                : keyService(envelope.holder()).unwrap(envelope.wrappedKey());
         if (key.getEncoded().length != envelope.format().keyBytes()) {
-            throw DecryptedBody.altered(name);
+            throw DecryptedBody.tamperedError(name);
         }
         return key;
     }
 
-    private KeyService service(Envelope.KeyHolder holder) throws ObjectStoreException {
+    private KeyService keyService(Envelope.KeyHolder holder) throws ObjectStoreException {
         boolean vault = holder == Envelope.KeyHolder.VAULT;
         return (vault ? settings.vault() : settings.builtIn()).orElseThrow(() -> new ObjectStoreException.Unavailable(
                 vault

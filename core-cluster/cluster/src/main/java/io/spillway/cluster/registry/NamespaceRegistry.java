@@ -18,8 +18,8 @@ import io.spillway.cluster.placement.StoragePolicy;
  * @param domain that of the default namespace
  */
 public record NamespaceRegistry(RegistryDirectory directory, StoragePolicies policies, Optional<String> domain) {
-    private static final String LABEL = "[a-z0-9]([a-z0-9-]*[a-z0-9])?";
-    private static final int MAX_DOMAIN = 253;
+    private static final String DNS_LABEL = "[a-z0-9]([a-z0-9-]*[a-z0-9])?";
+    private static final int MAX_DOMAIN_LENGTH = 253;
 
     /** Creates a namespace, or replaces its settings. */
     public void put(Namespace namespace) {
@@ -34,10 +34,10 @@ public record NamespaceRegistry(RegistryDirectory directory, StoragePolicies pol
                 "the namespace default always exists; change its settings in the configuration file");
         require(namespace.region().matches("[a-z0-9-]{1,32}"), "the region is not legal; use 1 to 32 of a-z 0-9 -");
         namespace.domain().ifPresent(name -> require(
-                name.length() <= MAX_DOMAIN && name.matches(LABEL + "(\\." + LABEL + ")+") && !name.matches("[0-9.]+"),
+                name.length() <= MAX_DOMAIN_LENGTH && name.matches(DNS_LABEL + "(\\." + DNS_LABEL + ")+") && !name.matches("[0-9.]+"),
                 "the domain is not a host name; write it in lower case, such as s3.lab.example.com"));
         require(domain.filter(namespace::overlaps).isEmpty(), "the domain overlaps s3.domain; choose another");
-        require(namespace.slots().stream().allMatch(slot -> slot.matches(NodeFacts.NAME)),
+        require(namespace.slots().stream().allMatch(slot -> slot.matches(NodeFacts.NAME_PATTERN)),
                 "a slot name is not legal; use the names of the setting slots");
         List<String> slots = namespace.storagePolicy()
                 .map(name -> policies.find(name).orElseThrow(() -> new IllegalArgumentException(

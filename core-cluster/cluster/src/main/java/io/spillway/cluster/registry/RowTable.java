@@ -6,15 +6,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.cluster.account.SealedTexts;
+import io.spillway.cluster.account.SealedStateStore;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.StateKind;
-import io.spillway.cluster.api.state.StatePlace;
+import io.spillway.cluster.api.state.StateLocation;
 import io.spillway.cluster.api.state.StateTable;
 
 /** Replicates any kind that is stored as rows. Where a row mixes namespaces, an entry is one namespace's lines of it. */
-public record RowTable(StateKind kind, SealedTexts rows) implements StateTable {
+public record RowTable(StateKind kind, SealedStateStore rows) implements StateTable {
     @Override
     public Map<String, String> read(NamespaceName namespace) {
         Map<String, String> entries = new HashMap<>();
@@ -31,9 +31,9 @@ public record RowTable(StateKind kind, SealedTexts rows) implements StateTable {
         String row = kind.prefix() + (isMixed() ? NamespaceName.local(id) : id);
         Optional<String> part = kind.rows().partOf(namespace, row, value.orElse(""), rows::find);
         if (isMixed()) {
-            rows.keep(row,
+            rows.save(row,
                     Stream.concat(rows.find(row).orElse("").lines()
-                            .filter(line -> !StatePlace.Rows.isLineOf(namespace, line)), part.stream())
+                            .filter(line -> !StateLocation.Rows.isLineOf(namespace, line)), part.stream())
                             .collect(Collectors.joining("\n")));
         } else if (part.isPresent()) {
             rows.put(row, value);
@@ -41,6 +41,6 @@ public record RowTable(StateKind kind, SealedTexts rows) implements StateTable {
     }
 
     private boolean isMixed() {
-        return kind.rows().owner() == StatePlace.Owner.LINE;
+        return kind.rows().owner() == StateLocation.Owner.LINE;
     }
 }

@@ -18,7 +18,7 @@ import io.spillway.cluster.api.state.SecretStore;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.Remembered;
+import io.spillway.cluster.directory.RegistryCache;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.engine.RegistryDirectory;
@@ -29,35 +29,35 @@ import io.spillway.keys.MasterKey;
  * can read it; only the leader changes it.
  */
 public final class SealedSites implements SecretStore {
-    private static final String PURPOSE = "the other site";
+    private static final String ASSOCIATED_DATA = "the other site";
     /** A space cannot occur in a URI. */
-    private static final String BETWEEN_ENDPOINTS = " ";
+    private static final String ENDPOINT_SEPARATOR = " ";
 
     private final RegistryDirectory directory;
     private final MasterKey master;
     /** The peer sites by namespace. All instances share this cache and the lock. */
-    private final Remembered<Site> known;
+    private final RegistryCache<Site> cache;
     private final Object lock;
     private final NamespaceName namespace;
 
-    private SealedSites(RegistryDirectory directory, MasterKey master, Remembered<Site> known, Object lock,
+    private SealedSites(RegistryDirectory directory, MasterKey master, RegistryCache<Site> cache, Object lock,
             NamespaceName namespace) {
         this.directory = directory;
         this.master = master;
-        this.known = known;
+        this.cache = cache;
         this.lock = lock;
         this.namespace = namespace;
     }
 
     /** Opens the pairing of the default namespace. */
     public static SealedSites open(RegistryDirectory directory, MasterKey master) {
-        Remembered<Site> known = new Remembered<>(directory, () -> directory.sites().entrySet().stream()
+        RegistryCache<Site> cache = new RegistryCache<>(directory, () -> directory.sites().entrySet().stream()
                 .collect(Collectors.toMap(site -> site.getKey().value(), site -> open(site.getValue(), master))));
-        return new SealedSites(directory, master, known, new Object(), NamespaceName.DEFAULT);
+        return new SealedSites(directory, master, cache, new Object(), NamespaceName.DEFAULT);
     }
 
-    public SealedSites in(NamespaceName other) {
-        return new SealedSites(directory, master, known, lock, other);
+    public SealedSites forNamespace(NamespaceName other) {
+        return new SealedSites(directory, master, cache, lock, other);
     }
 
     public NamespaceName namespace() {
@@ -65,15 +65,15 @@ public final class SealedSites implements SecretStore {
     }
 
     /** The namespaces that have another site. */
-    public List<NamespaceName> paired() {
-        return known.now().keySet().stream().map(NamespaceName::new).toList();
+    public List<NamespaceName> pairedNamespaces() {
+        return cache.entries().keySet().stream().map(NamespaceName::new).toList();
     }
 
     private static Site open(SealedSite stored, MasterKey master) {
         return new Site(stored.name(), stored.id(),
-                stored.endpoint().stream().flatMap(all -> Stream.of(all.split(BETWEEN_ENDPOINTS, -1))).map(URI::create)
+                stored.endpoint().stream().flatMap(all -> Stream.of(all.split(ENDPOINT_SEPARATOR, -1))).map(URI::create)
                         .toList(),
-                master.open(stored.secret(), PURPOSE), stored.role(), stored.epoch(), stored.buckets(),
+                master.open(stored.secret(), ASSOCIATED_DATA), stored.role(), stored.epoch(), stored.buckets(),
                 stored.complete(), stored.strict());
     }
 
@@ -99,22 +99,22 @@ public final class SealedSites implements SecretStore {
         /** Returns whether the bucket's changes must replicate in strict order. */
         public boolean isStrict(ContainerName bucket) {
             return strict.stream().anyMatch(pattern -> Pattern.matches(
-                    Pattern.quote(pattern).replace("*", "\\E.*\\Q"), bucket.local()));
+                    Pattern.quote(pattern).replace("*", "\\E.*\\Q"), bucket.localName()));
         }
 
-        public Site inOrder(List<String> patterns) {
+        public Site withStrictOrder(List<String> patterns) {
             return new Site(name, id, endpoints, secret, role, epoch, buckets, complete, patterns);
         }
 
-        public Site in(Role other, long since) {
+        public Site withRole(Role other, long since) {
             return new Site(name, id, endpoints, secret, other, since, buckets, complete, strict);
         }
 
-        public Site at(List<URI> others) {
+        public Site withEndpoints(List<URI> others) {
             return new Site(name, id, others, secret, role, epoch, buckets, complete, strict);
         }
 
-        public Site getting(List<String> patterns) {
+        public Site withBuckets(List<String> patterns) {
             return new Site(name, id, endpoints, secret, role, epoch, patterns, complete, strict);
         }
 
@@ -125,13 +125,13 @@ public final class SealedSites implements SecretStore {
 
     /** Returns the peer site; empty if this site is not paired. */
     public Optional<Site> find() {
-        return Optional.ofNullable(known.now().get(namespace.value()));
+        return Optional.ofNullable(cache.entries().get(namespace.value()));
     }
 
     /** @throws IllegalStateException if this node is not the leader */
     public void put(Site other) {
         synchronized (lock) {
-            put(leading(), other);
+            put(requireLeaderTerm(), other);
         }
     }
 
@@ -139,12 +139,12 @@ public final class SealedSites implements SecretStore {
         Optional<String> endpoint = other.endpoints.isEmpty()
                 ? Optional.empty()
                 : Optional.of(other.endpoints.stream().map(URI::toString)
-                        .collect(Collectors.joining(BETWEEN_ENDPOINTS)));
+                        .collect(Collectors.joining(ENDPOINT_SEPARATOR)));
         propose(term, "stored",
                 NamespaceCommand.pairing(namespace,
-                        Optional.of(new SealedSite(other.name, other.id, endpoint, master.seal(other.secret, PURPOSE),
+                        Optional.of(new SealedSite(other.name, other.id, endpoint, master.seal(other.secret, ASSOCIATED_DATA),
                                 other.role, other.epoch, other.buckets, other.complete, other.strict))));
-        known.now().put(namespace.value(), other);
+        cache.entries().put(namespace.value(), other);
     }
 
     /**
@@ -152,17 +152,17 @@ public final class SealedSites implements SecretStore {
      *
      * @throws IllegalStateException if this node is not the leader
      */
-    public void change(UnaryOperator<Site> change) {
+    public void update(UnaryOperator<Site> change) {
         synchronized (lock) {
-            long term = leading();
+            long term = requireLeaderTerm();
             find().map(change).ifPresent(site -> put(term, site));
         }
     }
 
     public void remove() {
         synchronized (lock) {
-            propose(leading(), "removed", NamespaceCommand.pairing(namespace, Optional.empty()));
-            known.now().remove(namespace.value());
+            propose(requireLeaderTerm(), "removed", NamespaceCommand.pairing(namespace, Optional.empty()));
+            cache.entries().remove(namespace.value());
         }
     }
 
@@ -172,24 +172,24 @@ public final class SealedSites implements SecretStore {
     }
 
     @Override
-    public void sealAgain() {
-        long _ = leading();
-        paired().forEach(each -> in(each).change(same -> same));
+    public void reseal() {
+        long _ = requireLeaderTerm();
+        pairedNamespaces().forEach(each -> forNamespace(each).update(same -> same));
     }
 
     /**
      * Returns this leader's term. Call it before reading, so that a change of leader rejects an update based on stale
      * state.
      */
-    private long leading() {
+    private long requireLeaderTerm() {
         long term = directory.term();
-        if (!directory.leads()) {
+        if (!directory.isLeader()) {
             throw new IllegalStateException("this node is no longer the leader, and cannot change the site pairing; try again");
         }
         return term;
     }
 
     private void propose(long term, String done, NamespaceCommand command) {
-        Outcome.Applied _ = directory.proposeHere(term, command).appliedTo("the other site", done);
+        Outcome.Applied _ = directory.proposeAsLeader(term, command).appliedTo("the other site", done);
     }
 }

@@ -18,7 +18,7 @@ import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.NamespaceCommand.PutTarget;
 import io.spillway.cluster.directory.NamespaceCommand.RemoveTarget;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.Remembered;
+import io.spillway.cluster.directory.RegistryCache;
 import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.keys.MasterKey;
 
@@ -26,13 +26,13 @@ import io.spillway.keys.MasterKey;
 public final class SealedTargets implements TargetRecords, SecretStore {
     private final Directory directory;
     private final MasterKey master;
-    private final Remembered<TargetRecord> targets;
+    private final RegistryCache<TargetRecord> targets;
     /** Serialises changes, so that the cache is updated in log order. */
-    private final ReentrantLock putting = new ReentrantLock();
+    private final ReentrantLock writeLock = new ReentrantLock();
 
     private SealedTargets(Directory directory, Supplier<List<SealedTarget>> stored, MasterKey master) {
         this.directory = directory;
-        this.targets = new Remembered<>(directory, () -> open(stored.get(), master));
+        this.targets = new RegistryCache<>(directory, () -> open(stored.get(), master));
         this.master = master;
     }
 
@@ -50,14 +50,14 @@ public final class SealedTargets implements TargetRecords, SecretStore {
      *
      * @throws IllegalStateException naming one that was sealed with another master key
      */
-    public static void requireOpen(List<SealedTarget> stored, MasterKey master) {
+    public static void requireDecryptable(List<SealedTarget> stored, MasterKey master) {
         stored.forEach(target -> open(target, master));
     }
 
     /** @throws IllegalStateException if its credentials were sealed with another master key */
     public static TargetRecord open(SealedTarget target, MasterKey master) {
         return new TargetRecord(target.name(), target.kind(), target.fingerprint(), target.ownerEpoch(),
-                target.settings(), eachFor(target.name(), target.credentials(), master::open));
+                target.settings(), transformCredentials(target.name(), target.credentials(), master::open));
     }
 
     @Override
@@ -66,51 +66,51 @@ public final class SealedTargets implements TargetRecords, SecretStore {
     }
 
     @Override
-    public void sealAgain() {
-        putting.lock();
+    public void reseal() {
+        writeLock.lock();
         try {
-            targets.now().values().forEach(this::propose);
+            targets.entries().values().forEach(this::propose);
         } finally {
-            putting.unlock();
+            writeLock.unlock();
         }
     }
 
     @Override
     public Optional<TargetRecord> find(String name) {
-        return Optional.ofNullable(targets.now().get(name));
+        return Optional.ofNullable(targets.entries().get(name));
     }
 
     @Override
     public List<TargetRecord> list() {
-        return List.copyOf(targets.now().values());
+        return List.copyOf(targets.entries().values());
     }
 
     @Override
     public void put(TargetRecord target) {
-        putting.lock();
+        writeLock.lock();
         try {
             propose(target);
-            targets.now().put(target.name(), target);
+            targets.entries().put(target.name(), target);
         } finally {
-            putting.unlock();
+            writeLock.unlock();
         }
     }
 
     @Override
     public void remove(String name) {
-        putting.lock();
+        writeLock.lock();
         try {
             Outcome.Applied _ = directory.propose(new RemoveTarget(name)).appliedTo("target " + name, "removed");
-            targets.now().remove(name);
+            targets.entries().remove(name);
         } finally {
-            putting.unlock();
+            writeLock.unlock();
         }
     }
 
     private void propose(TargetRecord target) {
         Outcome.Applied _ = directory.propose(new PutTarget(
                 new SealedTarget(target.name(), target.kind(), target.fingerprint(), target.ownerEpoch(),
-                        target.settings(), eachFor(target.name(), target.credentials(), master::seal))))
+                        target.settings(), transformCredentials(target.name(), target.credentials(), master::seal))))
                 .appliedTo("target " + target.name(), "stored");
     }
 
@@ -118,7 +118,7 @@ public final class SealedTargets implements TargetRecords, SecretStore {
      * Encrypts or decrypts each credential with its name and target as associated data, so that credentials cannot be
      * swapped.
      */
-    private static <A, B> Map<String, B> eachFor(String target, Map<String, A> credentials,
+    private static <A, B> Map<String, B> transformCredentials(String target, Map<String, A> credentials,
             BiFunction<A, String, B> crypt) {
         Map<String, B> result = new HashMap<>();
         credentials.forEach((name, credential) -> result.put(name,

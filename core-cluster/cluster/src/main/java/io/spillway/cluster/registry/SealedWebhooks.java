@@ -18,7 +18,7 @@ import io.spillway.cluster.directory.NamespaceCommand.NoteMissed;
 import io.spillway.cluster.directory.NamespaceCommand.PutWebhook;
 import io.spillway.cluster.directory.NamespaceCommand.RemoveWebhook;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.Remembered;
+import io.spillway.cluster.directory.RegistryCache;
 import io.spillway.cluster.directory.SealedWebhook;
 import io.spillway.cluster.directory.engine.RegistryDirectory;
 import io.spillway.keys.MasterKey;
@@ -27,21 +27,21 @@ import io.spillway.keys.MasterKey;
 public final class SealedWebhooks implements SecretStore {
     private final RegistryDirectory directory;
     private final MasterKey master;
-    private final Remembered<Webhook> webhooks;
+    private final RegistryCache<Webhook> webhooks;
     /** Serialises changes, so that the cache is updated in log order. */
-    private final ReentrantLock changing = new ReentrantLock();
+    private final ReentrantLock writeLock = new ReentrantLock();
 
     private SealedWebhooks(RegistryDirectory directory, MasterKey master) {
         this.directory = directory;
         this.master = master;
-        this.webhooks = new Remembered<>(directory, () -> directory.webhooks().stream()
+        this.webhooks = new RegistryCache<>(directory, () -> directory.webhooks().stream()
                 .collect(Collectors.toMap(SealedWebhook::name, stored -> open(stored, master))));
     }
 
     private static Webhook open(SealedWebhook stored, MasterKey master) {
         return new Webhook(stored.name(), stored.account(),
-                URI.create(master.open(stored.url(), addressOf(stored.name())).reveal()), stored.inside(),
-                stored.token().map(token -> master.open(token, tokenOf(stored.name()))));
+                URI.create(master.open(stored.url(), urlAssociatedData(stored.name())).reveal()), stored.inside(),
+                stored.token().map(token -> master.open(token, tokenAssociatedData(stored.name()))));
     }
 
     /** Opens the webhooks that the directory holds. */
@@ -54,7 +54,7 @@ public final class SealedWebhooks implements SecretStore {
      *
      * @param name its name in bucket rules: 1 to 63 letters, digits, - and _
      * @param account the only account that may use it; empty for all
-     * @param url stored encrypted, since URLs often hold secrets; users see {@link #shownUrl}
+     * @param url stored encrypted, since URLs often hold secrets; users see {@link #redactedUrl}
      * @param inside whether a private network address is allowed
      * @param token sent with each message; stored encrypted
      */
@@ -74,44 +74,44 @@ public final class SealedWebhooks implements SecretStore {
         }
 
         /** Returns only the scheme, host and port, since the rest of the URL may be secret. */
-        public String shownUrl() {
+        public String redactedUrl() {
             return url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort()) + "/…";
         }
 
         @Override
         public String toString() {
-            return "webhook " + name + " at " + shownUrl();
+            return "webhook " + name + " at " + redactedUrl();
         }
     }
 
     public Optional<Webhook> find(String name) {
-        return Optional.ofNullable(webhooks.now().get(name));
+        return Optional.ofNullable(webhooks.entries().get(name));
     }
 
     /** Lists all webhooks in name order. */
     public List<Webhook> list() {
-        return List.copyOf(webhooks.now().values());
+        return List.copyOf(webhooks.entries().values());
     }
 
     /** Adds a webhook, or changes a known one. */
     public void put(Webhook webhook) {
-        changing.lock();
+        writeLock.lock();
         try {
-            seal(webhook);
-            webhooks.now().put(webhook.name(), webhook);
+            sealAndStore(webhook);
+            webhooks.entries().put(webhook.name(), webhook);
         } finally {
-            changing.unlock();
+            writeLock.unlock();
         }
     }
 
     /** Removes a webhook. The caller must ensure that no bucket rule uses it. */
     public void remove(String name) {
-        changing.lock();
+        writeLock.lock();
         try {
             propose(name, "removed", new RemoveWebhook(name));
-            webhooks.now().remove(name);
+            webhooks.entries().remove(name);
         } finally {
-            changing.unlock();
+            writeLock.unlock();
         }
     }
 
@@ -121,40 +121,40 @@ public final class SealedWebhooks implements SecretStore {
     }
 
     @Override
-    public void sealAgain() {
-        changing.lock();
+    public void reseal() {
+        writeLock.lock();
         try {
-            webhooks.now().values().forEach(this::seal);
+            webhooks.entries().values().forEach(this::sealAndStore);
         } finally {
-            changing.unlock();
+            writeLock.unlock();
         }
     }
 
-    private void seal(Webhook webhook) {
+    private void sealAndStore(Webhook webhook) {
         propose(webhook.name(), "stored", new PutWebhook(new SealedWebhook(webhook.name(), webhook.account(),
-                master.seal(new Secret(webhook.url().toString()), addressOf(webhook.name())), webhook.inside(),
-                webhook.token().map(token -> master.seal(token, tokenOf(webhook.name()))))));
+                master.seal(new Secret(webhook.url().toString()), urlAssociatedData(webhook.name())), webhook.inside(),
+                webhook.token().map(token -> master.seal(token, tokenAssociatedData(webhook.name()))))));
     }
 
     /** Records an event that will never be delivered to the webhook. */
-    public void miss(String name, MissedEvent event) {
+    public void recordMissedEvent(String name, MissedEvent event) {
         propose(name, "told", new NoteMissed(name, event));
     }
 
     /** Returns a webhook's undelivered events, newest first. */
-    public List<MissedEvent> missed(String name) {
-        return directory.missed(name);
+    public List<MissedEvent> missedEvents(String name) {
+        return directory.missedEvents(name);
     }
 
     private void propose(String name, String done, NamespaceCommand command) {
         Outcome.Applied _ = directory.propose(command).appliedTo("webhook " + name, done);
     }
 
-    private static String addressOf(String name) {
+    private static String urlAssociatedData(String name) {
         return "address of webhook " + name;
     }
 
-    private static String tokenOf(String name) {
+    private static String tokenAssociatedData(String name) {
         return "token of webhook " + name;
     }
 }

@@ -16,19 +16,19 @@ import io.spillway.cluster.directory.NamespaceCommand.RemovePolicy;
 import io.spillway.cluster.directory.NamespaceCommand.ResumeLifecycles;
 import io.spillway.cluster.directory.NamespaceCommand.TimePolicy;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.Remembered;
+import io.spillway.cluster.directory.RegistryCache;
 import io.spillway.cluster.directory.engine.RegistryDirectory;
 
 /** Policies, stored in the directory; those in force are held in memory, the rest is read. */
 public final class StoredPolicies implements PolicyRecords {
     private final RegistryDirectory directory;
-    private final Remembered<PolicyRecord> newest;
+    private final RegistryCache<PolicyRecord> newest;
     /** Serialises changes, so that the cache is updated in log order. */
-    private final ReentrantLock registering = new ReentrantLock();
+    private final ReentrantLock writeLock = new ReentrantLock();
 
     private StoredPolicies(RegistryDirectory directory) {
         this.directory = directory;
-        this.newest = new Remembered<>(directory, () -> directory.policies().inForce().stream()
+        this.newest = new RegistryCache<>(directory, () -> directory.policies().inForce().stream()
                 .collect(Collectors.toMap(PolicyRecord::policy, policy -> policy)));
     }
 
@@ -38,13 +38,13 @@ public final class StoredPolicies implements PolicyRecords {
     }
 
     @Override
-    public Optional<PolicyRecord> newest(String policy) {
-        return Optional.ofNullable(newest.now().get(policy));
+    public Optional<PolicyRecord> activeVersion(String policy) {
+        return Optional.ofNullable(newest.entries().get(policy));
     }
 
     @Override
     public List<PolicyRecord> list() {
-        return List.copyOf(newest.now().values());
+        return List.copyOf(newest.entries().values());
     }
 
     @Override
@@ -54,25 +54,25 @@ public final class StoredPolicies implements PolicyRecords {
 
     @Override
     public PolicyRecord register(String policy, String text) {
-        registering.lock();
+        writeLock.lock();
         try {
             var answer = (Outcome.Registered) propose(policy, new RegisterPolicy(policy, text));
             var registered = new PolicyRecord(policy, answer.number(), text, answer.registered());
-            newest.now().put(policy, registered);
+            newest.entries().put(policy, registered);
             return registered;
         } finally {
-            registering.unlock();
+            writeLock.unlock();
         }
     }
 
     @Override
     public void remove(String policy) {
-        registering.lock();
+        writeLock.lock();
         try {
             Outcome.Applied _ = propose(policy, new RemovePolicy(policy));
-            newest.now().remove(policy);
+            newest.entries().remove(policy);
         } finally {
-            registering.unlock();
+            writeLock.unlock();
         }
     }
 
@@ -82,7 +82,7 @@ public final class StoredPolicies implements PolicyRecords {
     }
 
     @Override
-    public void time(String policy, Timing timing) {
+    public void setTiming(String policy, Timing timing) {
         Outcome.Applied _ = propose(policy, new TimePolicy(policy, timing));
     }
 
@@ -112,8 +112,8 @@ public final class StoredPolicies implements PolicyRecords {
     }
 
     @Override
-    public void record(PolicyRunRecord run) {
-        Outcome.Applied _ = directory.proposeHere(directory.term(), new RecordRun(run))
+    public void saveRun(PolicyRunRecord run) {
+        Outcome.Applied _ = directory.proposeAsLeader(directory.term(), new RecordRun(run))
                 .appliedTo("policy " + run.policy(), "changed");
     }
 

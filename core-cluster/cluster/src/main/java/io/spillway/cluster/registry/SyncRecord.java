@@ -19,12 +19,12 @@ public record SyncRecord(RegistryDirectory directory, NamespaceName namespace) {
     /** This row holds the other site's name for this site, which its policies use. */
     public static final String OWN_NAME = "name";
     /** The key prefix for each entry's digest at the time when the sites last agreed. */
-    public static final String BASE = "base/";
+    public static final String BASE_PREFIX = "base/";
     /** The key prefix that marks entries created here by replication. */
-    public static final String RECEIVED = "received/";
+    public static final String RECEIVED_PREFIX = "received/";
 
     /** The name of an entry, for the other site and for people: {@code admin-keys/anna}. */
-    public static String entry(StateKind kind, String id) {
+    public static String entryName(StateKind kind, String id) {
         return kind.name().toLowerCase(Locale.ROOT).replace('_', '-') + "/" + id;
     }
 
@@ -34,12 +34,12 @@ public record SyncRecord(RegistryDirectory directory, NamespaceName namespace) {
 
     /** Whether an entry came from the primary and waits for a promotion. */
     public boolean isIdle(StateKind kind, String id) {
-        return has(RECEIVED + entry(kind, id)) && isSecondary();
+        return has(RECEIVED_PREFIX + entryName(kind, id)) && isSecondary();
     }
 
     /** Whether this site is the secondary, and an entry follows the primary's. */
     public boolean isShared(StateKind kind, String id) {
-        return isSecondary() && find(BASE + entry(kind, id)).filter(base -> base.matches("[0-9a-f -]+")).isPresent();
+        return isSecondary() && find(BASE_PREFIX + entryName(kind, id)).filter(base -> base.matches("[0-9a-f -]+")).isPresent();
     }
 
     public boolean has(String key) {
@@ -47,34 +47,34 @@ public record SyncRecord(RegistryDirectory directory, NamespaceName namespace) {
     }
 
     public Optional<String> find(String key) {
-        return directory.texts().find(row(key));
+        return directory.stateStore().find(rowName(key));
     }
 
     /** Returns the values under a prefix, keyed without that prefix. */
-    public Map<String, String> all(String prefix) {
+    public Map<String, String> list(String prefix) {
         Map<String, String> found = new TreeMap<>();
-        directory.texts().all(row(prefix))
-                .forEach((name, value) -> found.put(name.substring(row(prefix).length()), value));
+        directory.stateStore().list(rowName(prefix))
+                .forEach((name, value) -> found.put(name.substring(rowName(prefix).length()), value));
         return found;
     }
 
     public void put(String key, Optional<String> value) throws ObjectStoreException {
         if (!find(key).equals(value)) {
-            directory.texts().put(row(key), value);
+            directory.stateStore().put(rowName(key), value);
         }
     }
 
-    public void flag(String key, boolean on) throws ObjectStoreException {
+    public void setFlag(String key, boolean on) throws ObjectStoreException {
         put(key, on ? Optional.of("") : Optional.empty());
     }
 
     public void clear() throws ObjectStoreException {
-        for (String name : directory.settingNames(row(""))) {
-            directory.texts().forget(name);
+        for (String name : directory.settingNames(rowName(""))) {
+            directory.stateStore().delete(name);
         }
     }
 
-    private String row(String key) {
+    private String rowName(String key) {
         return StateKind.SITE_SYNC.prefix() + namespace + "/" + key;
     }
 }

@@ -23,13 +23,13 @@ public record WebhookTable(SealedWebhooks webhooks) implements StateTable {
     public Map<String, String> read(NamespaceName namespace) {
         return webhooks.list().stream().filter(webhook -> namespace.contains(webhook.name()))
                 .collect(Collectors.toMap(SealedWebhooks.Webhook::name,
-                        webhook -> Cbor.text(new Sent(webhook.account(), webhook.url().toString(), webhook.inside(),
+                        webhook -> Cbor.encodeBase64(new Sent(webhook.account(), webhook.url().toString(), webhook.inside(),
                                 webhook.token().map(Secret::reveal)))));
     }
 
     @Override
     public void write(NamespaceName namespace, String id, Optional<String> value) {
-        value.map(text -> Cbor.parse(text, Sent.class))
+        value.map(text -> Cbor.decodeBase64(text, Sent.class))
                 .ifPresentOrElse(sent -> webhooks.put(new SealedWebhooks.Webhook(id, sent.account, URI.create(sent.url),
                         sent.inside, sent.token.map(Secret::new))), () -> webhooks.remove(id));
     }

@@ -27,7 +27,7 @@ import io.spillway.erasure.ReedSolomon;
  * directory, those of a missing data fragment are unknown.
  */
 record ChunkSet(Conscience conscience, List<FoundChunk> files) implements SalvagedBytes.Source {
-    private static final int CELL = ErasureCode.CELL;
+    private static final int CELL = ErasureCode.CELL_BYTES;
 
     /** A conversion that was under way leaves files of two codes. */
     static List<ChunkSet> of(Conscience conscience, List<FoundChunk> files) {
@@ -39,7 +39,7 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
                 .toList();
     }
 
-    private int needed() {
+    private int minFilesToRead() {
         return files.getFirst().code().map(ErasureCode::data).orElse(1);
     }
 
@@ -47,17 +47,17 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
     Optional<String> digest() {
         int blocks = Math.ceilDiv(files.getFirst().metachunkLength(), CELL);
         ByteBuffer checksums = ByteBuffer.allocate(blocks * Integer.BYTES);
-        IntStream.range(0, blocks).forEach(block -> files.stream().filter(file -> file.fragment() == block % needed())
+        IntStream.range(0, blocks).forEach(block -> files.stream().filter(file -> file.fragment() == block % minFilesToRead())
                 .findFirst()
                 .ifPresent(
-                        file -> checksums.put(file.blocks().bytes(), block / needed() * Integer.BYTES, Integer.BYTES)));
+                        file -> checksums.put(file.blocks().bytes(), block / minFilesToRead() * Integer.BYTES, Integer.BYTES)));
         return checksums.hasRemaining() ? Optional.empty() : Optional.of(new BlockCrcs(checksums.array()).digest());
     }
 
     @Override
     public void writeTo(OutputStream out) throws ObjectStoreException, IOException {
         int length = files.getFirst().metachunkLength();
-        int data = needed();
+        int data = minFilesToRead();
         ByteBuffer[] cells = new ByteBuffer[files.getFirst().code().map(ErasureCode::fragments).orElse(1)];
         Arrays.setAll(cells, _ -> ByteBuffer.allocate(Math.min(length, CELL)));
         for (int stripe = 0, left = length; left > 0; stripe++) {
@@ -78,7 +78,7 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
             ByteBuffer[] direct = Stream.of(cells)
                     .map(cell -> arena.allocate(width).asByteBuffer().put(0, cell.array(), cell.arrayOffset(), width))
                     .toArray(ByteBuffer[]::new);
-            ReedSolomon.of(needed(), cells.length - needed()).reconstruct(direct, present, wanted, width);
+            ReedSolomon.of(minFilesToRead(), cells.length - minFilesToRead()).reconstruct(direct, present, wanted, width);
             direct[wanted].get(0, cells[wanted].array(), 0, width);
         }
     }
@@ -88,7 +88,7 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
         Optional<ChunkException> temporary = Optional.empty();
         int from = stripe * CELL;
         for (FoundChunk file : files) {
-            if (present.get(file.fragment()) || present.cardinality() == needed()) {
+            if (present.get(file.fragment()) || present.cardinality() == minFilesToRead()) {
                 continue;
             }
             Arrays.fill(cells[file.fragment()].array(), (byte) 0);
@@ -102,7 +102,7 @@ record ChunkSet(Conscience conscience, List<FoundChunk> files) implements Salvag
                 temporary = e.isPermanent() ? temporary : Optional.of(e);
             }
         }
-        if (present.cardinality() < needed()) {
+        if (present.cardinality() < minFilesToRead()) {
             throw temporary.isPresent()
                     ? new ObjectStoreException.Unavailable(String.valueOf(temporary.get().getMessage()),
                             Duration.ofMinutes(1))

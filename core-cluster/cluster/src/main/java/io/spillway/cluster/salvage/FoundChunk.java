@@ -26,22 +26,22 @@ record FoundChunk(ChunkReplica file, String write, int part, int index, int frag
                 chunk.policy(), chunk.provenance().lines());
     }
 
-    Optional<String> line(String name) {
+    Optional<String> provenanceField(String name) {
         return Optional.ofNullable(lines.get(name));
     }
 
     /** The version or upload that it was written for. Format 23 names neither, but a PUT's write has the id of its version. */
     String origin() {
-        return line("version").or(() -> line("upload")).orElse(write);
+        return provenanceField("version").or(() -> provenanceField("upload")).orElse(write);
     }
 
     Optional<ErasureCode> code() {
-        return line("code").map(code -> code.split("[+/]", -1))
+        return provenanceField("code").map(code -> code.split("[+/]", -1))
                 .map(numbers -> new ErasureCode(Integer.parseInt(numbers[0]), Integer.parseInt(numbers[1])));
     }
 
     int metachunkLength() {
-        return line("code").map(code -> Integer.parseInt(code.substring(code.indexOf('/') + 1))).orElse(length);
+        return provenanceField("code").map(code -> Integer.parseInt(code.substring(code.indexOf('/') + 1))).orElse(length);
     }
 
     ChunkDescription.ChunkDigest digest() {

@@ -45,14 +45,14 @@ record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry int
                     report.add(Result.PENDING, key, item.id(), "it waits for an older version; --force skips that");
                 } else if (onTop) {
                     current = write(key, item.id(), plan, current);
-                    copied(key, item, plan);
+                    reportCopied(key, item, plan);
                 } else if (plan instanceof Plan.Version version && directory.exact(into.ref(), key, item.id())
                         .filter(copy -> differs(copy.head(), version.head(), item.backedUp())).isPresent()) {
                     report.add(Result.PENDING, key, item.id(),
                             "its copy has another size, metadata or lock; salvage --into another bucket");
                 } else if (directory.marker(into.ref(), key, Optional.of(item.id())).isPresent()
                         || directory.exact(into.ref(), key, item.id()).isPresent()) {
-                    copied(key, item, plan);
+                    reportCopied(key, item, plan);
                 } else {
                     requireReadable(plan);
                     report.add(Result.PENDING, key, item.id(),
@@ -87,7 +87,7 @@ record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry int
             }
             return Optional.of(id);
         }
-        writes.mark(into, key, id, ((Plan.Marker) plan).modified(), unchanged);
+        writes.putDeleteMarker(into, key, id, ((Plan.Marker) plan).modified(), unchanged);
         return Optional.empty();
     }
 
@@ -102,7 +102,7 @@ record KeySalvage(VersionAssembler assembler, LocalNode node, ContainerEntry int
         }
     }
 
-    private void copied(ObjectKey key, SalvageCatalog.Item item, Plan plan) {
+    private void reportCopied(ObjectKey key, SalvageCatalog.Item item, Plan plan) {
         List<String> doubts = new ArrayList<>(plan instanceof Plan.Version version ? version.doubts() : List.of());
         if (item.superseded()) {
             doubts.add("it began before a version of the backup and may have failed, so it is placed below that one");

@@ -33,7 +33,7 @@ import io.spillway.cluster.directory.rebuild.SalvageCatalog;
 /** Finds chunks that have moved since a backup by their own descriptions. The volumes are scanned once, and only if a file is missing. */
 public final class MovedChunks implements ChunkRelink.Locator, AutoCloseable {
     /** A file is sealed before its move commits, and by another clock than the backup's. */
-    private static final Duration MARGIN = Duration.ofDays(1);
+    private static final Duration SCAN_TIME_MARGIN = Duration.ofDays(1);
 
     private final Map<VolumeId, ChunkFiles> volumes;
     private final Path scratch;
@@ -58,8 +58,8 @@ public final class MovedChunks implements ChunkRelink.Locator, AutoCloseable {
                 .filter(chunk -> chunk.metachunkLength() == row.length()
                         && digest.of(replica(chunk)).equals(chunk.digest()))
                 .map(MovedChunks::replica).toList();
-        List<ChunkReplica> sameCode = fill(row.replicas(), found);
-        return Stream.concat(Stream.of(sameCode), found.stream().map(file -> converted(file, found)))
+        List<ChunkReplica> sameCode = replaceUnavailable(row.replicas(), found);
+        return Stream.concat(Stream.of(sameCode), found.stream().map(file -> filesOfSameScheme(file, found)))
                 .filter(this::survives).findFirst().orElse(sameCode);
     }
 
@@ -69,7 +69,7 @@ public final class MovedChunks implements ChunkRelink.Locator, AutoCloseable {
 
     private static ChunkReplica replica(FoundChunk chunk) {
         IntBuffer sums = ByteBuffer.wrap(chunk.blocks().bytes()).asIntBuffer();
-        return chunk.code().map(code -> chunk.file().as(new Fragment(code, chunk.fragment(),
+        return chunk.code().map(code -> chunk.file().asFragment(new Fragment(code, chunk.fragment(),
                 chunk.fragment() < code.data()
                         ? List.of()
                         : IntStream.range(0, sums.limit()).mapToObj(sums::get).toList())))
@@ -77,7 +77,7 @@ public final class MovedChunks implements ChunkRelink.Locator, AutoCloseable {
     }
 
     /** Replaces unavailable files with matching ones that the scan found. */
-    private List<ChunkReplica> fill(List<ChunkReplica> places, List<ChunkReplica> found) {
+    private List<ChunkReplica> replaceUnavailable(List<ChunkReplica> places, List<ChunkReplica> found) {
         boolean whole = places.getFirst().fragment().isEmpty();
         List<ChunkReplica> spare = new ArrayList<>(found.stream().filter(file -> file.fragment().isEmpty() == whole
                 && places.stream()
@@ -86,7 +86,7 @@ public final class MovedChunks implements ChunkRelink.Locator, AutoCloseable {
         List<ChunkReplica> files = new ArrayList<>();
         for (ChunkReplica place : places) {
             Optional<ChunkReplica> other = spare.stream()
-                    .filter(file -> !isAtHand(place) && role(file).equals(role(place))).findFirst();
+                    .filter(file -> !isAvailable(place) && role(file).equals(role(place))).findFirst();
             other.ifPresent(spare::remove);
             files.add(other.orElse(isGone(place) ? onLostVolume(place) : place));
         }
@@ -101,10 +101,10 @@ public final class MovedChunks implements ChunkRelink.Locator, AutoCloseable {
     }
 
     /** Returns the found files that use the same redundancy scheme as the given one. */
-    private List<ChunkReplica> converted(ChunkReplica one, List<ChunkReplica> found) {
+    private List<ChunkReplica> filesOfSameScheme(ChunkReplica one, List<ChunkReplica> found) {
         return one.fragment().map(Fragment::code)
-                .map(code -> fill(IntStream.range(0, code.fragments())
-                        .mapToObj(index -> ChunkReplica.missing(one.chunk()).as(new Fragment(code, index, List.of())))
+                .map(code -> replaceUnavailable(IntStream.range(0, code.fragments())
+                        .mapToObj(index -> ChunkReplica.missing(one.chunk()).asFragment(new Fragment(code, index, List.of())))
                         .toList(), found))
                 .orElseGet(() -> found.stream().filter(file -> file.fragment().isEmpty()).toList());
     }
@@ -114,16 +114,16 @@ public final class MovedChunks implements ChunkRelink.Locator, AutoCloseable {
     }
 
     private boolean survives(List<ChunkReplica> files) {
-        return new Location.Local(files).survivesOn(this::isAtHand);
+        return new Location.Local(files).survivesOn(this::isAvailable);
     }
 
-    private boolean isAtHand(ChunkReplica file) {
+    private boolean isAvailable(ChunkReplica file) {
         return volumes.containsKey(file.volume()) && !isGone(file);
     }
 
     private boolean isGone(ChunkReplica file) {
         ChunkFiles volume = volumes.get(file.volume());
-        return volume != null && volume.lacks(file.chunk());
+        return volume != null && volume.isMissing(file.chunk());
     }
 
     private SalvageCatalog scan(Instant since) throws IOException {
@@ -131,7 +131,7 @@ public final class MovedChunks implements ChunkRelink.Locator, AutoCloseable {
             var all = new SalvageCatalog(scratch);
             catalog = Optional.of(all);
             for (ChunkFiles volume : volumes.values()) {
-                volume.sealedSince(since.minus(MARGIN),
+                volume.forEachSealedSince(since.minus(SCAN_TIME_MARGIN),
                         (file, chunk) -> all.add(
                                 id(chunk.owner().reference(), chunk.owner().write(), chunk.position().metachunk()),
                                 FoundChunk.of(file, chunk)));

@@ -13,7 +13,7 @@ import io.spillway.cluster.salvage.SalvageStatus.State;
 /** A salvage or discard as a job. Format 24 has neither pause nor cancellation, so both are stored as failures with a known text. */
 public record SalvageJob(SalvageStatus status) implements StoredJob<SalvageJob> {
     static final RowCodec<SalvageJob> ROWS = RowLayout.SALVAGE
-            .of((_, text) -> new SalvageJob(Cbor.parse(text, SalvageStatus.class)), job -> Cbor.text(job.status));
+            .of((_, text) -> new SalvageJob(Cbor.decodeBase64(text, SalvageStatus.class)), job -> Cbor.encodeBase64(job.status));
     private static final Optional<String> PAUSE = Optional.of("it was paused; repeat the command to resume");
     private static final Optional<String> CANCELLATION = Optional.of("it was cancelled; repeat the command to resume");
 
@@ -44,13 +44,13 @@ public record SalvageJob(SalvageStatus status) implements StoredJob<SalvageJob> 
     }
 
     @Override
-    public SalvageJob in(JobState next, Optional<String> why) {
+    public SalvageJob withState(JobState next, Optional<String> why) {
         return new SalvageJob(switch (next) {
-            case RUNNING -> status.in(State.RUNNING, why);
-            case DONE -> status.in(status.into().isPresent() ? State.DONE : State.DISCARDED, why);
-            case PAUSED -> status.in(State.FAILED, PAUSE);
-            case CANCELLED -> status.in(State.FAILED, CANCELLATION);
-            default -> status.in(State.FAILED, why);
+            case RUNNING -> status.withState(State.RUNNING, why);
+            case DONE -> status.withState(status.into().isPresent() ? State.DONE : State.DISCARDED, why);
+            case PAUSED -> status.withState(State.FAILED, PAUSE);
+            case CANCELLED -> status.withState(State.FAILED, CANCELLATION);
+            default -> status.withState(State.FAILED, why);
         });
     }
 }

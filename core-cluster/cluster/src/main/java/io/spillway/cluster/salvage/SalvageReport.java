@@ -22,9 +22,9 @@ import io.spillway.cluster.salvage.SalvageStatus.Result;
 /** Counts the results of one run, and writes a line for each that an operator may have to check. Thread-safe. */
 final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
     /** This many findings fit one log entry, even with the longest keys. */
-    private static final int SHOWN = 20;
+    private static final int MAX_FINDINGS = 20;
 
-    private final SalvageStatus begun;
+    private final SalvageStatus initialStatus;
     private final boolean forced;
     private final Consumer<SalvageStatus> progress;
     private final Writer file;
@@ -32,12 +32,12 @@ final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
     private final List<String> findings = new ArrayList<>();
     private Optional<Instant> backup = Optional.empty();
 
-    SalvageReport(SalvageStatus begun, boolean forced, Path file, Consumer<SalvageStatus> progress) throws IOException {
+    SalvageReport(SalvageStatus initialStatus, boolean forced, Path file, Consumer<SalvageStatus> progress) throws IOException {
         this.progress = progress;
-        this.begun = begun;
+        this.initialStatus = initialStatus;
         this.forced = forced;
         this.file = Files.newBufferedWriter(file);
-        this.file.write("Until the discard, each member keeps what was left of the database as " + begun.ref().value()
+        this.file.write("Until the discard, each member keeps what was left of the database as " + initialStatus.ref().value()
                 + ".lost in its data directory.\n");
     }
 
@@ -45,14 +45,14 @@ final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
         return forced;
     }
 
-    synchronized void backup(Optional<Instant> made) {
+    synchronized void setBackupTime(Optional<Instant> made) {
         backup = made;
     }
 
     synchronized SalvageStatus status() {
-        return new SalvageStatus(begun.ref(), begun.bucket(), begun.into(), begun.state(), begun.problem(), backup,
+        return new SalvageStatus(initialStatus.ref(), initialStatus.bucket(), initialStatus.into(), initialStatus.state(), initialStatus.problem(), backup,
                 Map.copyOf(counts),
-                List.copyOf(findings), begun.report(), begun.begun());
+                List.copyOf(findings), initialStatus.report(), initialStatus.begun());
     }
 
     void add(Result result, ObjectKey key, VersionId version, String reason) {
@@ -66,7 +66,7 @@ final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
             return;
         }
         String line = result.label() + ": " + PrintableWriter.line(text);
-        if (result != Result.REBUILT && findings.size() < SHOWN) {
+        if (result != Result.REBUILT && findings.size() < MAX_FINDINGS) {
             findings.add(line);
         }
         try {
@@ -78,7 +78,7 @@ final class SalvageReport implements RemoteRemains.Problems, AutoCloseable {
 
     @Override
     public void unreachable(String reason) throws IOException {
-        if (begun.into().isEmpty()) {
+        if (initialStatus.into().isEmpty()) {
             throw new IOException(
                     reason + ". The bucket keeps its name; repeat the discard when that is back, or removed as lost");
         }

@@ -26,7 +26,7 @@ import io.spillway.cluster.api.object.Containers.Versioning;
 import io.spillway.cluster.api.object.MultipartUploads.UploadId;
 import io.spillway.cluster.api.object.ObjectLock;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.api.restore.RemoteRemains;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.chunk.ChunkDescription;
@@ -41,7 +41,7 @@ import io.spillway.cluster.directory.container.BackupContents;
 import io.spillway.cluster.directory.container.BackupIncrement;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
-import io.spillway.cluster.directory.container.ContainerRefit;
+import io.spillway.cluster.directory.container.ContainerRestore;
 import io.spillway.cluster.directory.container.InlineBodies;
 import io.spillway.cluster.directory.engine.RegistryDirectory;
 import io.spillway.cluster.directory.raft.LogPosition;
@@ -57,35 +57,35 @@ record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lo
      * The number of volumes or keys processed concurrently. Each key holds a stripe in memory and a metachunk in
      * scratch space.
      */
-    private static final int PARALLEL = 8;
-    private static final int PAGE = 1000;
+    private static final int CONCURRENCY = 8;
+    private static final int PAGE_SIZE = 1000;
 
     void salvage(ContainerName name) throws ObjectStoreException, IOException {
         try (BackupContents backup = fetchBackup(); var catalog = new SalvageCatalog(scratch.resolve("catalog.db"))) {
-            backup.list(catalog::list);
-            eachChunk((volume, id, description) -> {
+            backup.list(catalog::addItem);
+            forEachChunk((volume, id, description) -> {
                 FoundChunk chunk = FoundChunk.of(new ChunkReplica(id, volume.node(), volume.id()), description);
                 Stream.of(chunk.write(), chunk.origin()).distinct().forEach(owner -> catalog.add(owner, chunk));
-                if (!backup.hasDecided(description.owner().write(), chunk.line("upload").map(UploadId::new))) {
-                    catalog.list(description.owner().key(), chunk.origin());
+                if (!backup.isWriteResolved(description.owner().write(), chunk.provenanceField("upload").map(UploadId::new))) {
+                    catalog.addItem(description.owner().key(), chunk.origin());
                 }
             });
             Optional<Instant> made = report.status().backup();
             remote.scanPacks(made.orElse(lost.created()), packed -> {
                 catalog.add(packed.version().value(), packed);
                 // An older version that the backup lacks had been deleted; packs outlive that by days.
-                if (made.filter(packed.version().written()::isBefore).isEmpty()) {
-                    catalog.list(packed.key(), packed.version().value());
+                if (made.filter(packed.version().writtenAt()::isBefore).isEmpty()) {
+                    catalog.addItem(packed.key(), packed.version().value());
                 }
             });
-            ContainerEntry into = prepare(name, backup);
+            ContainerEntry into = prepareDestination(name, backup);
             var keys = new KeySalvage(new VersionAssembler(catalog, backup, remote, node), node, into, report, scratch);
             // A default retention is suspended meanwhile, or it would lock versions that had no lock.
             Optional<ObjectLock.Settings> locking = node.directory().locking(into.ref())
                     .filter(own -> own.retention().isPresent())
                     .or(backup::locking);
             if (locking.isPresent()) {
-                apply(new FileCommand.LockContainer(into.ref(), ObjectLock.Settings.PLAIN));
+                apply(new FileCommand.LockContainer(into.ref(), ObjectLock.Settings.NO_DEFAULT_RETENTION));
             }
             try {
                 inParallel(catalog.keys(), keys::copy);
@@ -100,29 +100,29 @@ record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lo
     /** Deletes the lost bucket's data. Its name is removed last, so that an interrupted discard can be repeated. */
     void discard() throws ObjectStoreException, IOException {
         try (BackupContents backup = fetchBackup()) {
-            eachChunk((volume, id, _) -> volume.delete(List.of(id)));
+            forEachChunk((volume, id, _) -> volume.delete(List.of(id)));
             for (List<RemoteObject> page : backup.remoteObjects()) {
                 remote.remove(page);
             }
         }
-        remote.removeRest();
+        remote.removePacksAndBackups();
         Outcome.Applied _ = directory.discardContainer(lost.ref()).applied();
     }
 
     /** Downloads the bucket's metadata backup, or substitutes an empty one if there is none. */
     private BackupContents fetchBackup() throws IOException {
         Path file = scratch.resolve("backup.db");
-        report.backup(remote.fetchBackup(scratch, new RemoteRemains.BackupFiles() {
+        report.setBackupTime(remote.fetchBackup(scratch, new RemoteRemains.BackupFiles() {
             @Override
-            public void merge(Path full, Path increment) throws UnusableCopyException {
+            public void merge(Path full, Path increment) throws UnusableBackupException {
                 BackupIncrement.apply(full, increment);
             }
 
             @Override
-            public void take(Path full) throws UnusableCopyException, IOException {
-                ContainerRefit.Facts _ = ContainerRefit.check(full, lost.ref());
+            public void acceptBackup(Path full) throws UnusableBackupException, IOException {
+                ContainerRestore.BackupSummary _ = ContainerRestore.verifyBackup(full, lost.ref());
                 if (Files.exists(file)) {
-                    InlineBodies.fill(full, file);
+                    InlineBodies.fillMissing(full, file);
                 }
                 Files.move(full, file, StandardCopyOption.REPLACE_EXISTING);
             }
@@ -133,9 +133,9 @@ record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lo
             }
 
             @Override
-            public void fillInline(Path full) throws UnusableCopyException {
-                ContainerRefit.Facts _ = ContainerRefit.check(full, lost.ref());
-                InlineBodies.fill(file, full);
+            public void fillInline(Path full) throws UnusableBackupException {
+                ContainerRestore.BackupSummary _ = ContainerRestore.verifyBackup(full, lost.ref());
+                InlineBodies.fillMissing(file, full);
             }
         }));
         if (!Files.exists(file)) {
@@ -146,7 +146,7 @@ record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lo
     }
 
     /** The new bucket keeps versions, so that a doubtful one destroys no other. */
-    private ContainerEntry prepare(ContainerName name, BackupContents backup) throws ObjectStoreException, IOException {
+    private ContainerEntry prepareDestination(ContainerName name, BackupContents backup) throws ObjectStoreException, IOException {
         if (directory.findContainer(name).isEmpty()) {
             Outcome.Applied _ = directory.createContainer(lost.account(), name, lost.storagePolicy(), false).applied();
         }
@@ -166,22 +166,22 @@ record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lo
     }
 
     private interface ChunkWork {
-        void with(ChunkVolume volume, ChunkId id, ChunkDescription description) throws ChunkException;
+        void accept(ChunkVolume volume, ChunkId id, ChunkDescription description) throws ChunkException;
     }
 
-    private void eachChunk(ChunkWork work) throws IOException {
+    private void forEachChunk(ChunkWork work) throws IOException {
         Conscience conscience = node.conscience();
-        if (!conscience.isComplete() || conscience.missesNode()
+        if (!conscience.haveAllNodesReported() || conscience.hasUnresponsiveNode()
                 || conscience.nodeScores().stream().anyMatch(score -> !score.facts().absent().isEmpty())) {
             report.unreachable("a node does not answer, or runs without one of its volumes");
         }
         inParallel(conscience.volumes().stream().filter(volume -> !conscience.isLost(volume.id())), volume -> {
             try {
-                for (var page = volume.list(Optional.empty(), PAGE); !page.isEmpty(); page = volume
-                        .list(Optional.of(page.getLast().id()), PAGE)) {
-                    requireTurn();
+                for (var page = volume.list(Optional.empty(), PAGE_SIZE); !page.isEmpty(); page = volume
+                        .list(Optional.of(page.getLast().id()), PAGE_SIZE)) {
+                    requireLeadership();
                     for (ChunkVolume.StoredChunk chunk : page) {
-                        ifOwn(volume, chunk.id(), work);
+                        visitIfInBucket(volume, chunk.id(), work);
                     }
                 }
             } catch (ChunkException e) {
@@ -190,11 +190,11 @@ record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lo
         });
     }
 
-    private void ifOwn(ChunkVolume volume, ChunkId id, ChunkWork work) throws ChunkException {
+    private void visitIfInBucket(ChunkVolume volume, ChunkId id, ChunkWork work) throws ChunkException {
         try {
             ChunkDescription description = volume.describe(id);
             if (description.owner().reference().equals(lost.ref())) {
-                work.with(volume, id, description);
+                work.accept(volume, id, description);
             }
         } catch (ChunkException.NoSuchChunk _) {
             // The chunk belonged to another bucket, and was deleted after the listing.
@@ -203,28 +203,28 @@ record SalvageRun(RegistryDirectory directory, LocalNode node, ContainerEntry lo
         }
     }
 
-    private void requireTurn() throws IOException {
-        if (throttle.isStopped() || !directory.leads()) {
+    private void requireLeadership() throws IOException {
+        if (throttle.isStopped() || !directory.isLeader()) {
             throw new IOException(Salvages.INTERRUPTED);
         }
     }
 
     private interface Work<T> {
-        void with(T item) throws ObjectStoreException, IOException;
+        void accept(T item) throws ObjectStoreException, IOException;
     }
 
     /** After a failure, begins no more items and lets the running ones end. */
     private <T> void inParallel(Stream<T> items, Work<T> work) throws IOException {
         Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
-        Semaphore free = new Semaphore(PARALLEL);
+        Semaphore free = new Semaphore(CONCURRENCY);
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Iterator<T> rest = items.iterator(); failures.isEmpty() && rest.hasNext();) {
                 T item = rest.next();
-                requireTurn();
+                requireLeadership();
                 free.acquireUninterruptibly();
                 threads.execute(() -> {
                     try {
-                        work.with(item);
+                        work.accept(item);
                     } catch (ObjectStoreException | IOException | RuntimeException | Error e) {
                         failures.add(e);
                     } finally {

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.api.state.UnreadableRowException;
 
@@ -69,12 +69,12 @@ public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<Con
                 + (lost.namespace().isDefault() ? "" : " --namespace " + lost.namespace());
     }
 
-    SalvageStatus in(State next, Optional<String> reason) {
+    SalvageStatus withState(State next, Optional<String> reason) {
         return new SalvageStatus(ref, bucket, into, next, reason, backup, counts, findings, report, begun);
     }
 
     /** Returns the salvages whose rows are readable. */
-    public static List<SalvageStatus> all(KeptTexts texts) {
+    public static List<SalvageStatus> list(StateStore texts) {
         TypedTable<SalvageJob> rows = SalvageJob.ROWS.in(texts);
         List<SalvageStatus> readable = new ArrayList<>();
         for (String id : rows.ids()) {
@@ -87,7 +87,7 @@ public record SalvageStatus(ContainerRef ref, ContainerName bucket, Optional<Con
         return readable;
     }
 
-    SalvageStatus reportedIn(String file) {
+    SalvageStatus withReportFile(String file) {
         return new SalvageStatus(ref, bucket, into, State.RUNNING, Optional.empty(), backup, counts, findings, file,
                 begun);
     }

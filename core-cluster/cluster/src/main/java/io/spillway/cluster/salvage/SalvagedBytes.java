@@ -127,7 +127,7 @@ final class SalvagedBytes implements ObjectSource, AutoCloseable {
     }
 
     @Override
-    public Map<ChecksumAlgorithm, byte[]> expected() {
+    public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
         return Map.of();
     }
 

@@ -42,7 +42,7 @@ import io.spillway.cluster.store.LocalNode;
 public final class Salvages extends JobRunner<SalvageJob> {
     static final String INTERRUPTED = "it was interrupted by a restart or a change of leader; repeat the command to resume";
     /** About ten minutes, in which a salvage that continues by itself waits for nodes and targets to return. */
-    private static final int RETRIES = 15;
+    private static final int MAX_RETRIES = 15;
 
     private final RegistryDirectory directory;
     private final LocalNode node;
@@ -56,7 +56,7 @@ public final class Salvages extends JobRunner<SalvageJob> {
     /** @param folder for reports and scratch files; made on first use */
     public Salvages(RegistryDirectory directory, LocalNode node, Path folder) {
         super("salvage", SalvageJob.ROWS, Integer.MAX_VALUE,
-                new Host(directory.texts(), directory::leads, node.clock()));
+                new Host(directory.stateStore(), directory::isLeader, node.clock()));
         this.directory = directory;
         this.node = node;
         this.folder = folder;
@@ -71,7 +71,7 @@ public final class Salvages extends JobRunner<SalvageJob> {
     public synchronized SalvageStatus salvage(ContainerName bucket, Optional<ContainerName> wanted, boolean force)
             throws JobRefusedException, ObjectStoreException {
         ContainerEntry lost = requireIdle(bucket);
-        Optional<ContainerName> earlier = last(lost).flatMap(SalvageStatus::into);
+        Optional<ContainerName> earlier = lastStatus(lost).flatMap(SalvageStatus::into);
         ContainerName into = wanted.or(() -> earlier)
                 .or(() -> Optional.of(bucket.value() + "-salvaged").filter(ContainerName::isLegalQualified)
                         .map(ContainerName::new))
@@ -91,7 +91,7 @@ public final class Salvages extends JobRunner<SalvageJob> {
             throws JobRefusedException, ObjectStoreException {
         ContainerEntry lost = requireIdle(bucket);
         // A status without a new bucket is that of a discard that was cut short.
-        if (!force && last(lost).filter(last -> last.into().isEmpty() || last.state() == State.DONE
+        if (!force && lastStatus(lost).filter(last -> last.into().isEmpty() || last.state() == State.DONE
                 && last.count(Result.PENDING) + last.count(Result.SKIPPED) == 0
                 && last.into().flatMap(directory::findContainer).isPresent()).isEmpty()) {
             throw new JobRefusedException(
@@ -117,7 +117,7 @@ public final class Salvages extends JobRunner<SalvageJob> {
         return directory.findContainer(bucket).orElseThrow(() -> new ObjectStoreException.NoSuchContainer(bucket));
     }
 
-    private Optional<SalvageStatus> last(ContainerEntry lost) {
+    private Optional<SalvageStatus> lastStatus(ContainerEntry lost) {
         return list().stream().map(SalvageJob::status).filter(status -> status.ref().equals(lost.ref())).findFirst();
     }
 
@@ -166,27 +166,27 @@ public final class Salvages extends JobRunner<SalvageJob> {
 
     /** A discard always runs to completion, so it must not be shown as stopped while it deletes. */
     @Override
-    public Optional<JobState> outcome(SalvageJob job, JobAction action) {
-        return super.outcome(job, action).filter(_ -> job.status().into().isPresent());
+    public Optional<JobState> stateAfter(SalvageJob job, JobAction action) {
+        return super.stateAfter(job, action).filter(_ -> job.status().into().isPresent());
     }
 
     @Override
-    protected boolean admits(SalvageJob job) {
+    protected boolean mayStart(SalvageJob job) {
         return runs().isEmpty();
     }
 
     @Override
-    protected boolean interrupts() {
+    protected boolean interruptsOnStop() {
         return !isStarted();
     }
 
     @Override
-    protected boolean retries(JobRun<SalvageJob> run, Exception failure) {
-        return commandOf(run.job()).isEmpty() && run.job().status().into().isPresent() && run.failures() < RETRIES;
+    protected boolean shouldRetry(JobRun<SalvageJob> run, Exception failure) {
+        return commandOf(run.job()).isEmpty() && run.job().status().into().isPresent() && run.consecutiveFailures() < MAX_RETRIES;
     }
 
     @Override
-    protected PeriodicTask.Work steps(JobRun<SalvageJob> run) {
+    protected PeriodicTask.Work createStep(JobRun<SalvageJob> run) {
         return () -> {
             SalvageStatus status = run.job().status();
             Optional<Command> given = commandOf(run.job());
@@ -197,19 +197,19 @@ public final class Salvages extends JobRunner<SalvageJob> {
             ContainerEntry lost = directory.findContainer(status.ref())
                     .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(status.bucket()));
             if (given.isEmpty() && isReadable(lost)) {
-                run.checkpoint(job -> job.in(JobState.FAILED,
+                run.checkpoint(job -> job.withState(JobState.FAILED,
                         Optional.of("bucket " + lost.name() + " is readable again, and needs no salvage")));
                 return;
             }
             Path scratch = Files.createDirectories(folder.resolve("scratch"));
             Path file = reportFile(lost, status.into());
-            var report = new SalvageReport(status.reportedIn(onThisNode(file)),
+            var report = new SalvageReport(status.withReportFile(onThisNode(file)),
                     given.filter(Command::force).isPresent(), file, now -> {
-                        run.continues(false);
+                        run.clearWait(false);
                         run.report(_ -> new SalvageJob(now));
                     });
-            try (report; Closeable _ = () -> empty(scratch)) {
-                empty(scratch);
+            try (report; Closeable _ = () -> clearFolder(scratch)) {
+                clearFolder(scratch);
                 var attempt = new SalvageRun(directory, node, lost, targets.orElseThrow()
                         .of(new RemoteRemains.Bucket(lost.ref(), lost.account(), lost.name(), lost.created()), report),
                         report, scratch, run.throttle());
@@ -221,7 +221,7 @@ public final class Salvages extends JobRunner<SalvageJob> {
             } finally {
                 run.report(_ -> new SalvageJob(report.status()));
             }
-            run.checkpoint(job -> job.in(JobState.DONE));
+            run.checkpoint(job -> job.withState(JobState.DONE));
         };
     }
 
@@ -234,7 +234,7 @@ public final class Salvages extends JobRunner<SalvageJob> {
         }
     }
 
-    private static void empty(Path scratch) throws IOException {
+    private static void clearFolder(Path scratch) throws IOException {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(scratch)) {
             for (Path file : files) {
                 Files.delete(file);

@@ -72,7 +72,7 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
 
     /** Since the backup, repair may have moved the chunks, a recall may have written new ones, and a pack may have been rewritten. */
     private Plan fromBackup(ObjectVersion version) {
-        List<String> writes = backup.writes(version.version());
+        List<String> writes = backup.writeIds(version.version());
         var recalled = byIndex(chunks(version.version().value()));
         var packed = packed(version.version());
         SortedMap<Integer, List<FoundChunk>> ofWrite = new TreeMap<>();
@@ -99,13 +99,13 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
                 .map(same -> new Piece(0, same.getFirst().length(), Optional.empty(),
                         sources(local.getOrDefault(same.getFirst().index(), List.of()), same)))
                 .toList();
-        return version(key, id, chunks.stream().limit(1).toList(), pieces, new TreeSet<>());
+        return planVersion(key, id, chunks.stream().limit(1).toList(), pieces, new TreeSet<>());
     }
 
     private Plan fromChunks(ObjectKey key, VersionId id, SortedMap<Integer, List<FoundChunk>> parts) {
         Set<String> doubts = new TreeSet<>();
         if (parts.lastKey() > 0) {
-            if (parts.values().stream().anyMatch(part -> part.getFirst().line("upload").isEmpty())) {
+            if (parts.values().stream().anyMatch(part -> part.getFirst().provenanceField("upload").isEmpty())) {
                 return new Plan.Impossible(SalvageStatus.Result.PENDING,
                         "it is a part written at format level 23, whose chunks do not name their upload");
             }
@@ -117,24 +117,24 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
         }
         List<Piece> pieces = new ArrayList<>();
         for (List<FoundChunk> part : parts.values()) {
-            if (!isWhole(part)) {
+            if (!isComplete(part)) {
                 return new Plan.Impossible(SalvageStatus.Result.MISSING,
                         "some of its chunks are missing; its write may never have finished");
             }
-            if (part.getFirst().line("size").isEmpty()) {
+            if (part.getFirst().provenanceField("size").isEmpty()) {
                 doubts.add("its size was not recorded, so its end may be missing");
             }
             byIndex(part).values()
                     .forEach(files -> pieces.add(new Piece(files.getFirst().part(), files.getFirst().metachunkLength(),
                             Optional.empty(), sources(files, List.of()))));
         }
-        return version(key, id, parts.values().stream().map(List::getFirst).toList(), pieces, doubts);
+        return planVersion(key, id, parts.values().stream().map(List::getFirst).toList(), pieces, doubts);
     }
 
     /** @param samples a chunk of each part; none if only a pack has the version */
-    private Plan version(ObjectKey key, VersionId id, List<FoundChunk> samples, List<Piece> pieces,
+    private Plan planVersion(ObjectKey key, VersionId id, List<FoundChunk> samples, List<Piece> pieces,
             Set<String> doubts) {
-        List<String> sealed = samples.stream().flatMap(chunk -> chunk.line(Provenance.ENCRYPTION).stream()).toList();
+        List<String> sealed = samples.stream().flatMap(chunk -> chunk.provenanceField(Provenance.ENCRYPTION).stream()).toList();
         Optional<Envelope> envelope = Optional.empty();
         if (sealed.contains(Provenance.KEY_OMITTED)) {
             return new Plan.Impossible(SalvageStatus.Result.MISSING,
@@ -152,15 +152,15 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
         envelope.ifPresent(found -> sizes.replaceAll((_, stored) -> found.format().plainLength(stored)));
         var head = new ObjectHead(key, sizes.values().stream().mapToLong(Long::longValue).sum(), "",
                 Envelope.replace(
-                        upload.map(begun -> Initiator.without(begun.attributes())).orElse(ObjectAttributes.NONE),
+                        upload.map(begun -> Initiator.removeFrom(begun.attributes())).orElse(ObjectAttributes.NONE),
                         envelope),
                 upload.map(begun -> begun.tags()).orElse(Tags.NONE), List.of(),
                 samples.isEmpty()
-                        ? node.settings().policies().standard(node.conscience().nodes())
+                        ? node.settings().policies().standard(node.conscience().nodeCount())
                         : samples.getFirst().policy(),
                 List.copyOf(sizes.tailMap(1).values()));
         return head.storedSize() == pieces.stream().mapToLong(Piece::length).sum()
-                ? new Plan.Version(head, id.written(), pieces, doubts)
+                ? new Plan.Version(head, id.writtenAt(), pieces, doubts)
                 : new Plan.Impossible(SalvageStatus.Result.MISSING, "it is encrypted, and its end is missing");
     }
 
@@ -172,15 +172,15 @@ record VersionAssembler(SalvageCatalog catalog, BackupContents backup, RemoteRem
                         Collectors.groupingBy(chunk -> chunk.write() + chunk.part(), TreeMap::new, Collectors.toList()))
                 .values()
                 .forEach(write -> parts.merge(write.getFirst().part(), write,
-                        (earlier, later) -> isWhole(later) ? later : earlier));
+                        (earlier, later) -> isComplete(later) ? later : earlier));
         return parts;
     }
 
-    private static boolean isWhole(List<FoundChunk> write) {
+    private static boolean isComplete(List<FoundChunk> write) {
         var metachunks = byIndex(write);
         long size = metachunks.values().stream().mapToLong(files -> files.getFirst().metachunkLength()).sum();
         return metachunks.lastKey() == metachunks.size() - 1
-                && write.getFirst().line("size").map(Long::parseLong).orElse(size) == size;
+                && write.getFirst().provenanceField("size").map(Long::parseLong).orElse(size) == size;
     }
 
     private List<FoundChunk> chunks(String id) {

@@ -34,7 +34,7 @@ final class AccessCheck {
         this.authoriser = authoriser;
     }
 
-    ContainerEntry enter(RequestContext context, Action action, ContainerName name) throws ObjectStoreException {
+    ContainerEntry resolveAndAuthorise(RequestContext context, Action action, ContainerName name) throws ObjectStoreException {
         ContainerEntry container = find(name);
         authoriser.authorise(context, action, new Resource.ContainerResource(container.account(), name),
                 stored(container));
@@ -42,7 +42,7 @@ final class AccessCheck {
     }
 
     /** Authorises a listing. An access key limited to a prefix may list within that prefix. */
-    ContainerEntry enter(RequestContext context, Action action, ContainerName name, String prefix)
+    ContainerEntry resolveAndAuthorise(RequestContext context, Action action, ContainerName name, String prefix)
             throws ObjectStoreException {
         ContainerEntry container = find(name);
         authoriser.authorise(context, action, new Resource.PrefixResource(container.account(), name, prefix),
@@ -51,7 +51,7 @@ final class AccessCheck {
     }
 
     /** Returns whether the caller may see this container in its account's listing. */
-    boolean shows(RequestContext context, ContainerEntry container) {
+    boolean isVisible(RequestContext context, ContainerEntry container) {
         return !(context.principal() instanceof Principal.AccountPrincipal caller) || caller.rights()
                 .allow(Action.STAT_CONTAINER, new Resource.ContainerResource(container.account(), container.name()));
     }
@@ -61,23 +61,23 @@ final class AccessCheck {
     }
 
     /** Authorises access to an existing object, taking its ACL and tags into account. */
-    StoredAccess enter(RequestContext context, Action action, ObjectRef ref) throws ObjectStoreException {
-        return enter(context, action, ref.key(), new StoredAccess(containers, find(ref.container()), ref));
+    StoredAccess resolveAndAuthorise(RequestContext context, Action action, ObjectRef ref) throws ObjectStoreException {
+        return resolveAndAuthorise(context, action, ref.key(), new StoredAccess(containers, find(ref.container()), ref));
     }
 
-    ContainerEntry enter(RequestContext context, Action action, UploadRef upload) throws ObjectStoreException {
-        return enter(context, action, upload.key(), new StoredAccess(containers, find(upload.container()), upload))
+    ContainerEntry resolveAndAuthorise(RequestContext context, Action action, UploadRef upload) throws ObjectStoreException {
+        return resolveAndAuthorise(context, action, upload.key(), new StoredAccess(containers, find(upload.container()), upload))
                 .container();
     }
 
-    private StoredAccess enter(RequestContext context, Action action, ObjectKey key, StoredAccess target)
+    private StoredAccess resolveAndAuthorise(RequestContext context, Action action, ObjectKey key, StoredAccess target)
             throws ObjectStoreException {
         authoriser.authorise(context, action,
                 new Resource.ObjectResource(target.container().account(), target.container().name(), key), target);
         return target;
     }
 
-    ContainerEntry enter(RequestContext context, Action action, ContainerName name, ObjectKey key)
+    ContainerEntry resolveAndAuthorise(RequestContext context, Action action, ContainerName name, ObjectKey key)
             throws ObjectStoreException {
         ContainerEntry container = find(name);
         authoriser.authorise(context, action, new Resource.ObjectResource(container.account(), name, key),
@@ -89,10 +89,10 @@ final class AccessCheck {
     void authorise(RequestContext context, Action action, ContainerEntry container, ObjectKey key,
             Optional<ObjectStat> found) throws ObjectStoreException {
         authoriser.authorise(context, action, new Resource.ObjectResource(container.account(), container.name(), key),
-                new Found(stored(container), found));
+                new ResolvedObject(stored(container), found));
     }
 
-    private record Found(StoredAccess container, Optional<ObjectStat> object) implements Authoriser.Stored {
+    private record ResolvedObject(StoredAccess container, Optional<ObjectStat> object) implements Authoriser.ResourceState {
         @Override
         public BucketAccess bucket() throws ObjectStoreException {
             return container.bucket();
@@ -100,7 +100,7 @@ final class AccessCheck {
     }
 
     /** Authorises a PUT without reading the object, since its condition is checked at commit. */
-    ContainerEntry enterToPut(RequestContext context, ContainerName name, ObjectKey key) throws ObjectStoreException {
+    ContainerEntry authorisePut(RequestContext context, ContainerName name, ObjectKey key) throws ObjectStoreException {
         ContainerEntry container = containers.findForWrite(name)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
         authoriser.authorise(context, Action.WRITE_OBJECT, new Resource.ObjectResource(container.account(), name, key),
@@ -109,15 +109,15 @@ final class AccessCheck {
     }
 
     /** Authorises a copy to read its source's tags and write them to the destination. */
-    void inheritTags(RequestContext context, CopyRequest copy, Tags tags) throws ObjectStoreException {
+    void authoriseTagCopy(RequestContext context, CopyRequest copy, Tags tags) throws ObjectStoreException {
         AccessRequest asked = context.access();
         if (!tags.pairs().isEmpty() && !asked.isOperator()) {
             RequestContext tagging = new RequestContext(context.principal(), context.requestId(), context.client(),
                     context.deadline(),
                     new AccessRequest(List.of("s3:PutObject", "s3:PutObjectTagging"),
                             asked.source().map(read -> read + "Tagging"), asked.keys(), asked.acl()));
-            enter(tagging, Action.READ_OBJECT, copy.source());
-            enter(tagging.with(keys -> keys.addRequestTags(tags.pairs())), Action.WRITE_OBJECT, copy.container(),
+            resolveAndAuthorise(tagging, Action.READ_OBJECT, copy.source());
+            resolveAndAuthorise(tagging.with(keys -> keys.addRequestTags(tags.pairs())), Action.WRITE_OBJECT, copy.container(),
                     copy.key());
         }
     }
@@ -126,7 +126,7 @@ final class AccessCheck {
      * Returns the requested governance bypass if it is permitted, or else none. As in S3, the request fails only if a
      * lock then applies.
      */
-    Bypass bypass(RequestContext context, Bypass asked, StoredAccess target, ObjectKey key) {
+    Bypass permittedBypass(RequestContext context, Bypass asked, StoredAccess target, ObjectKey key) {
         if (asked == Bypass.NONE) {
             return Bypass.NONE;
         }
@@ -140,14 +140,14 @@ final class AccessCheck {
     }
 
     /** Authorises an action on a container that may not exist yet, and returns the caller's account. */
-    AccountName enterNew(RequestContext context, Action action, ContainerName name) throws ObjectStoreException {
+    AccountName authoriseNewContainer(RequestContext context, Action action, ContainerName name) throws ObjectStoreException {
         AccountName account = account(context, action, new Resource.ContainerResource(new AccountName("system"), name));
         authoriser.authorise(context, action, new Resource.ContainerResource(account, name));
         return account;
     }
 
     /** Authorises an action on the caller's own account, and returns that account. */
-    AccountName enterAccount(RequestContext context, Action action) throws ObjectStoreException {
+    AccountName authoriseAccount(RequestContext context, Action action) throws ObjectStoreException {
         containers.awaitCurrent();
         AccountName account = account(context, action, new Resource.AccountResource(new AccountName("system")));
         authoriser.authorise(context, action, new Resource.AccountResource(account));

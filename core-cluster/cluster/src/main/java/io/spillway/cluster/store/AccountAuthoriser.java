@@ -19,7 +19,7 @@ import io.spillway.cluster.api.object.RequestContext.Principal;
  */
 public final class AccountAuthoriser implements Authoriser {
     @Override
-    public void authorise(RequestContext context, Action action, Resource resource, Stored stored)
+    public void authorise(RequestContext context, Action action, Resource resource, ResourceState stored)
             throws ObjectStoreException {
         switch (context.principal()) {
             case Principal.AccountPrincipal caller -> {
@@ -39,10 +39,10 @@ public final class AccountAuthoriser implements Authoriser {
     }
 
     private static boolean allows(Principal.AccountPrincipal caller, AccessRequest request, Action action,
-            Resource resource, Stored stored) throws ObjectStoreException {
+            Resource resource, ResourceState stored) throws ObjectStoreException {
         boolean isOwner = caller.identity() instanceof Identity.Account && caller.account().equals(resource.owner());
         try {
-            if (request.isOperator() || !(caller.identity() instanceof Identity.Iam) && stored.bucket().isPlain()) {
+            if (request.isOperator() || !(caller.identity() instanceof Identity.Iam) && stored.bucket().hasNoPolicyOrAcls()) {
                 return isOwner;
             }
         } catch (ObjectStoreException.Damaged e) {
@@ -53,19 +53,19 @@ public final class AccountAuthoriser implements Authoriser {
             return isOwner;
         }
         List<String> needed = permissions(request, action, stored).stream()
-                .filter(permission -> !permission.equals("s3:PutObjectAcl") || !handsOver(request, resource)).toList();
+                .filter(permission -> !permission.equals("s3:PutObjectAcl") || !grantsOnlyToBucketOwner(request, resource)).toList();
         AccessEvaluation evaluation = new AccessEvaluation(caller, request.keys(), action, resource, stored);
         return !needed.isEmpty() && needed.stream().allMatch(permission -> evaluation.decideCall(permission).allowed());
     }
 
     /** A write whose grants name only the bucket's owner equals a canned ACL that needs no s3:PutObjectAcl. */
-    private static boolean handsOver(AccessRequest request, Resource resource) {
+    private static boolean grantsOnlyToBucketOwner(AccessRequest request, Resource resource) {
         return request.permissions().contains("s3:PutObject")
                 && request.acl().orElse(null) instanceof Acl.Explicit(var grants)
                 && grants.stream().allMatch(grant -> grant.grantee().equals(resource.owner().value()));
     }
 
-    private static List<String> permissions(AccessRequest request, Action action, Stored stored) {
+    private static List<String> permissions(AccessRequest request, Action action, ResourceState stored) {
         if (action == Action.BYPASS_GOVERNANCE) {
             return List.of(AccessEvaluation.BYPASS);
         }

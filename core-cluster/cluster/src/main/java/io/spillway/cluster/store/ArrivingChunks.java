@@ -40,25 +40,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ArrivingChunks implements AutoCloseable {
     /** Each incomplete metachunk holds a file open. The other site sends fewer than this at a time. */
-    private static final int MOST_BEGUN = 256;
+    private static final int MAX_OPEN_ASSEMBLIES = 256;
     /**
      * Each entry takes about 1 KB; this covers two sections each of several buckets. A dropped metachunk is sent again,
      * and the orphan sweep removes its file.
      */
-    private static final int MOST_WAITING = 8192;
+    private static final int MAX_UNCOMMITTED = 8192;
     /** This exceeds the sending site's timeout for a piece. */
-    private static final Duration IDLE = Duration.ofMinutes(3);
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(3);
 
     private final LocalNode node;
     private final DirectoryStream stream;
-    private final Map<Place, Assembly> begun = new ConcurrentHashMap<>();
-    private final Map<Write, Metachunk> waiting = new ConcurrentHashMap<>();
+    private final Map<MetachunkKey, MetachunkAssembly> assemblies = new ConcurrentHashMap<>();
+    private final Map<WriteKey, Metachunk> uncommitted = new ConcurrentHashMap<>();
     /** A write must be begun only once. */
-    private final Object beginning = new Object();
+    private final Object beginLock = new Object();
 
-    private record Place(ContainerRef container, VersionId version, int index, BlockCrcs blocks) {}
+    private record MetachunkKey(ContainerRef container, VersionId version, int index, BlockCrcs blocks) {}
 
-    private record Write(ContainerRef container, WriteId id) {}
+    private record WriteKey(ContainerRef container, WriteId id) {}
 
     public ArrivingChunks(LocalNode node, DirectoryStream stream) {
         this.node = node;
@@ -69,8 +69,8 @@ public final class ArrivingChunks implements AutoCloseable {
      * Returns how many small objects to receive concurrently, leaving at least half of the open assemblies to large
      * ones.
      */
-    public int smallWrites() {
-        return Math.min(MOST_BEGUN / 2, node.conscience().bulkWrites());
+    public int smallWriteConcurrency() {
+        return Math.min(MAX_OPEN_ASSEMBLIES / 2, node.conscience().bulkWriteConcurrency());
     }
 
     /**
@@ -91,59 +91,59 @@ public final class ArrivingChunks implements AutoCloseable {
      * @param memory the budget for out-of-order pieces
      * @return false if the piece is out of order and the budget is exhausted
      */
-    public boolean take(ContainerEntry container, VersionId version, Piece piece, ByteBuffer bytes,
+    public boolean receivePiece(ContainerEntry container, VersionId version, Piece piece, ByteBuffer bytes,
             TransferMemory memory) throws ObjectStoreException {
         if (piece.at() < 0 || !bytes.hasRemaining() || bytes.remaining() > piece.length() - piece.at()) {
             throw new ObjectStoreException.Damaged("a piece of " + piece.key() + " lies outside its metachunk");
         }
-        Place place = new Place(container.ref(), version, piece.index(), piece.blocks());
-        if (begun.size() >= MOST_BEGUN && !begun.containsKey(place)) {
+        MetachunkKey metachunkKey = new MetachunkKey(container.ref(), version, piece.index(), piece.blocks());
+        if (assemblies.size() >= MAX_OPEN_ASSEMBLIES && !assemblies.containsKey(metachunkKey)) {
             throw new ObjectStoreException.Unavailable("too many concurrent transfers from the other site",
                     Duration.ofSeconds(1));
         }
-        return begun.computeIfAbsent(place, _ -> new Assembly(container, place, piece)).take(piece.at(), bytes, memory);
+        return assemblies.computeIfAbsent(metachunkKey, _ -> new MetachunkAssembly(container, metachunkKey, piece)).receivePiece(piece.at(), bytes, memory);
     }
 
     /** One metachunk, from the first piece that arrives until it is durable or given up. */
-    private final class Assembly {
+    private final class MetachunkAssembly {
         private final ContainerEntry container;
-        private final Place place;
-        private final Piece outline;
+        private final MetachunkKey metachunkKey;
+        private final Piece firstPiece;
         private final PieceSequence pieces = new PieceSequence(bytes -> writer().write(bytes));
-        private volatile Instant used = node.clock().instant();
+        private volatile Instant lastUsed = node.clock().instant();
         private @Nullable WriteId write;
         private @Nullable MetachunkWriter writer;
         private StoragePolicyName policy;
-        private boolean whole;
+        private boolean complete;
         private boolean closed;
 
-        Assembly(ContainerEntry container, Place place, Piece outline) {
+        MetachunkAssembly(ContainerEntry container, MetachunkKey metachunkKey, Piece firstPiece) {
             this.container = container;
-            this.place = place;
-            this.outline = outline;
-            this.policy = outline.policy();
+            this.metachunkKey = metachunkKey;
+            this.firstPiece = firstPiece;
+            this.policy = firstPiece.policy();
         }
 
-        synchronized boolean take(long at, ByteBuffer bytes, TransferMemory memory) throws ObjectStoreException {
+        synchronized boolean receivePiece(long at, ByteBuffer bytes, TransferMemory memory) throws ObjectStoreException {
             if (closed) {
-                return whole;
+                return complete;
             }
-            used = node.clock().instant();
-            boolean goesOn = false;
+            lastUsed = node.clock().instant();
+            boolean needsMore = false;
             try {
                 WriteId id = write == null ? findWrite() : write;
-                if (!whole) {
+                if (!complete) {
                     boolean taken = pieces.add(at, bytes, memory);
-                    goesOn = pieces.length() < outline.length();
-                    if (goesOn) {
+                    needsMore = pieces.length() < firstPiece.length();
+                    if (needsMore) {
                         return taken;
                     }
-                    keep(id);
-                    whole = true;
+                    sealAndRecord(id);
+                    complete = true;
                 }
                 return true;
             } finally {
-                if (!goesOn) {
+                if (!needsMore) {
                     close();
                 }
             }
@@ -154,46 +154,46 @@ public final class ArrivingChunks implements AutoCloseable {
          * stored.
          */
         private WriteId findWrite() throws ObjectStoreException {
-            DirectoryStream.Arrival arrival = stream.arrival(place.container, place.version);
-            whole = place.index < arrival.staged() || waiting(place.container, arrival.write())
-                    .filter(stored -> stored.blocks().equals(place.blocks)).isPresent();
+            DirectoryStream.IncomingWrite arrival = stream.incomingWrite(metachunkKey.container, metachunkKey.version);
+            complete = metachunkKey.index < arrival.staged() || findUncommitted(metachunkKey.container, arrival.write())
+                    .filter(stored -> stored.blocks().equals(metachunkKey.blocks)).isPresent();
             write = arrival.write();
             return arrival.write();
         }
 
         private MetachunkWriter writer() throws ObjectStoreException {
             if (writer == null) {
-                StoragePolicies.Chosen chosen = node.policies(container.name()).adopt(outline.policy(),
-                        container.storagePolicy(), node.conscience().nodes());
+                StoragePolicies.NamedPolicy chosen = node.policies(container.name()).chooseForSiteReplica(firstPiece.policy(),
+                        container.storagePolicy(), node.conscience().nodeCount());
                 policy = chosen.name();
-                writer = MetachunkWriter.open(node, chosen.policy(), outline.length(), ChunkVolume.Urgency.BULK);
+                writer = MetachunkWriter.open(node, chosen.policy(), firstPiece.length(), ChunkVolume.Urgency.BULK);
             }
             return writer;
         }
 
-        private void keep(WriteId id) throws ObjectStoreException {
-            Metachunk stored = writer().seal(new MetachunkWriter.Place(
-                    new ChunkOwner(container.account(), container.name(), container.ref(), outline.key(), id),
-                    new ChunkPosition(0, place.index), policy, outline.offset(),
-                    Provenance.of(place.version).withSize(outline.size()).perhapsEncrypted()));
-            if (!stored.blocks().equals(place.blocks)) {
+        private void sealAndRecord(WriteId id) throws ObjectStoreException {
+            Metachunk stored = writer().seal(new MetachunkWriter.MetachunkDescriptor(
+                    new ChunkOwner(container.account(), container.name(), container.ref(), firstPiece.key(), id),
+                    new ChunkPosition(0, metachunkKey.index), policy, firstPiece.offset(),
+                    Provenance.of(metachunkKey.version).withSize(firstPiece.size()).withUnknownEncryption()));
+            if (!stored.blocks().equals(metachunkKey.blocks)) {
                 new LocalReplicas(node.conscience()).delete(LocalReplicas.of(stored.location()));
-                throw new ObjectStoreException.Damaged("metachunk " + place.index + " of " + container.name() + "/"
-                        + outline.key() + " does not match the other site's checksums");
+                throw new ObjectStoreException.Damaged("metachunk " + metachunkKey.index + " of " + container.name() + "/"
+                        + firstPiece.key() + " does not match the other site's checksums");
             }
-            if (outline.length() < outline.size()) {
-                stage(container, outline.key(), place.version, id, List.of(stored));
+            if (firstPiece.length() < firstPiece.size()) {
+                stage(container, firstPiece.key(), metachunkKey.version, id, List.of(stored));
                 return;
             }
-            if (waiting.size() >= MOST_WAITING) {
-                waiting.clear();
+            if (uncommitted.size() >= MAX_UNCOMMITTED) {
+                uncommitted.clear();
             }
-            waiting.put(new Write(place.container, id), stored);
+            uncommitted.put(new WriteKey(metachunkKey.container, id), stored);
         }
 
         synchronized void close() {
             closed = true;
-            begun.remove(place, this);
+            assemblies.remove(metachunkKey, this);
             pieces.close();
             if (writer != null) {
                 writer.close();
@@ -203,13 +203,13 @@ public final class ArrivingChunks implements AutoCloseable {
     }
 
     /** Returns a version's only metachunk, if it is stored and awaits its commit. */
-    public Optional<Metachunk> waiting(ContainerRef container, WriteId write) {
-        return Optional.ofNullable(waiting.get(new Write(container, write)));
+    public Optional<Metachunk> findUncommitted(ContainerRef container, WriteId write) {
+        return Optional.ofNullable(uncommitted.get(new WriteKey(container, write)));
     }
 
     /** Drops the record of a committed metachunk. Returns false if it was no longer pending. */
-    public boolean taken(ContainerRef container, WriteId write) {
-        return waiting.remove(new Write(container, write)) != null;
+    public boolean markCommitted(ContainerRef container, WriteId write) {
+        return uncommitted.remove(new WriteKey(container, write)) != null;
     }
 
     /** Records metachunks in the write in which their version arrives. */
@@ -217,9 +217,9 @@ public final class ArrivingChunks implements AutoCloseable {
             throws ObjectStoreException {
         RequestContext context = new RequestContext(new Principal.SystemPrincipal("site"), "site",
                 node.clock().instant().plus(Duration.ofMinutes(1)));
-        Subject subject = Subject.of(container.name(), key, WriteCondition.ALWAYS);
-        synchronized (beginning) {
-            DirectoryStream.Arrival arrival = stream.arrival(container.ref(), version);
+        CommandSubject subject = CommandSubject.of(container.name(), key, WriteCondition.ALWAYS);
+        synchronized (beginLock) {
+            DirectoryStream.IncomingWrite arrival = stream.incomingWrite(container.ref(), version);
             if (!arrival.begun() && arrival.write().equals(write)) {
                 node.proposals().apply(context, new BeginWrite(container.ref(), write, key), subject);
             }
@@ -228,23 +228,23 @@ public final class ArrivingChunks implements AutoCloseable {
     }
 
     /** Frees the files and memory of metachunks that the other site has stopped sending. */
-    public void expire() {
-        Instant limit = node.clock().instant().minus(IDLE);
-        begun.values().stream().filter(assembly -> assembly.used.isBefore(limit)).forEach(Assembly::close);
+    public void expireIdle() {
+        Instant limit = node.clock().instant().minus(IDLE_TIMEOUT);
+        assemblies.values().stream().filter(assembly -> assembly.lastUsed.isBefore(limit)).forEach(MetachunkAssembly::close);
     }
 
     /**
      * Discards these containers' uncommitted metachunks, which may since have been sent to another node. The orphan
      * sweep removes the files.
      */
-    public void forget(Predicate<ContainerRef> containers) {
-        begun.values().stream().filter(assembly -> containers.test(assembly.place.container)).forEach(Assembly::close);
-        waiting.keySet().removeIf(write -> containers.test(write.container));
+    public void discardUncommitted(Predicate<ContainerRef> containers) {
+        assemblies.values().stream().filter(assembly -> containers.test(assembly.metachunkKey.container)).forEach(MetachunkAssembly::close);
+        uncommitted.keySet().removeIf(write -> containers.test(write.container));
     }
 
     @Override
     public void close() {
-        begun.values().forEach(Assembly::close);
+        assemblies.values().forEach(MetachunkAssembly::close);
     }
 
     /** Why a client could not write to a bucket here. Unlike replicated objects, its writes do not fall back to the default storage policy. */
@@ -252,7 +252,7 @@ public final class ArrivingChunks implements AutoCloseable {
         try {
             var _ = node.placement()
                     .place(node.policies(container.name())
-                            .choose(Optional.empty(), container.storagePolicy(), node.conscience().nodes()).policy(),
+                            .choose(Optional.empty(), container.storagePolicy(), node.conscience().nodeCount()).policy(),
                             Set.of());
             return Optional.empty();
         } catch (ObjectStoreException e) {

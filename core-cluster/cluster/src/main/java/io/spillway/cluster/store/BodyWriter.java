@@ -51,9 +51,9 @@ final class BodyWriter {
      * @param limit the maximum size in bytes
      * @param key empty to store the bytes unchanged
      */
-    record Order(StoragePolicies.Chosen policy, int part, Set<ChecksumAlgorithm> checksums, long limit,
+    record WriteOptions(StoragePolicies.NamedPolicy policy, int part, Set<ChecksumAlgorithm> checksums, long limit,
             Provenance provenance, Optional<BodyKey> key) {
-        Order {
+        WriteOptions {
             checksums = Set.copyOf(checksums);
         }
 
@@ -63,7 +63,7 @@ final class BodyWriter {
         }
 
         /** Returns the attributes with the envelope of this body, and without any other. */
-        ObjectAttributes describe(ObjectAttributes attributes) {
+        ObjectAttributes withEnvelope(ObjectAttributes attributes) {
             return Envelope.replace(attributes, key.map(BodyKey::envelope));
         }
     }
@@ -74,8 +74,8 @@ final class BodyWriter {
      * @param etag its MD5 in hexadecimal
      * @param checksums the requested checksums
      */
-    record Body(long length, String etag, List<Checksum> checksums) {
-        private static Body of(long length, Map<ChecksumAlgorithm, byte[]> values, Set<ChecksumAlgorithm> asked) {
+    record StoredBody(long length, String etag, List<Checksum> checksums) {
+        private static StoredBody of(long length, Map<ChecksumAlgorithm, byte[]> values, Set<ChecksumAlgorithm> asked) {
             String etag = "";
             List<Checksum> checksums = new ArrayList<>();
             for (Map.Entry<ChecksumAlgorithm, byte[]> one : values.entrySet()) {
@@ -87,47 +87,47 @@ final class BodyWriter {
                     checksums.add(new Checksum(one.getKey(), value, Checksum.Kind.FULL_OBJECT));
                 }
             }
-            return new Body(length, etag, checksums);
+            return new StoredBody(length, etag, checksums);
         }
     }
 
     /** Stores a body in a write, which is still to be committed. */
-    Body write(RequestContext context, ObjectSource source, Order order, PendingWrite write)
+    StoredBody write(RequestContext context, ObjectSource source, WriteOptions options, PendingWrite write)
             throws ObjectStoreException, IOException {
         long announced = source.length().orElse(0);
-        if (announced > order.limit()) {
-            throw new ObjectStoreException.TooLarge("a body of " + announced + " bytes", order.limit());
+        if (announced > options.limit()) {
+            throw new ObjectStoreException.TooLarge("a body of " + announced + " bytes", options.limit());
         }
-        node.requireStorable(order.checksums());
-        RunningChecksums checksums = new RunningChecksums(order.checksums());
+        node.requireStorable(options.checksums());
+        RunningChecksums checksums = new RunningChecksums(options.checksums());
         // The client's checksums cover the plaintext, and those of the blocks the ciphertext.
-        ObjectSource stored = order.key().isEmpty()
+        ObjectSource stored = options.key().isEmpty()
                 ? source
-                : new EncryptingSource(order.key().get(), source,
+                : new EncryptingSource(options.key().get(), source,
                         (plain, length) -> checksums.update(plain, 0, length));
-        RunningChecksums.Slices.Digest digest = order.key().isEmpty() ? checksums::update : (_, _, _) -> {};
-        ByteBuffer buffer = node.writeBuffer();
-        try (MetachunkSequence metachunks = new MetachunkSequence(node, order, write, stored.length(),
+        RunningChecksums.DigestFeeder.Digest digest = options.key().isEmpty() ? checksums::update : (_, _, _) -> {};
+        ByteBuffer buffer = node.borrowWriteBuffer();
+        try (MetachunkSequence metachunks = new MetachunkSequence(node, options, write, stored.length(),
                 urgency(context))) {
             long length = 0;
-            while (fill(stored, buffer, metachunks.room())) {
-                length = order.sourceLength(metachunks.length() + buffer.remaining());
-                requireLength(source, length, order.limit());
-                if (metachunks.length() == 0 && isInline(order, length)) {
-                    metachunks.keepInline(buffer, digest);
+            while (fill(stored, buffer, metachunks.remainingInMetachunk())) {
+                length = options.sourceLength(metachunks.length() + buffer.remaining());
+                requireLength(source, length, options.limit());
+                if (metachunks.length() == 0 && isInline(options, length)) {
+                    metachunks.writeInline(buffer, digest);
                 } else {
                     metachunks.write(buffer, digest);
                 }
             }
-            requireWhole(source, length);
+            requireExactLength(source, length);
             Map<ChecksumAlgorithm, byte[]> values = checksums.finish();
-            Map<ChecksumAlgorithm, byte[]> expected = source.expected();
-            compare(expected, values);
+            Map<ChecksumAlgorithm, byte[]> expected = source.expectedChecksums();
+            verifyChecksums(expected, values);
             metachunks.finish();
-            compareRest(expected, values, order, write);
-            return Body.of(length, values, order.checksums());
+            verifyUnannouncedChecksums(expected, values, options, write);
+            return StoredBody.of(length, values, options.checksums());
         } finally {
-            node.settings().writeBuffers().give(buffer);
+            node.settings().writeBuffers().release(buffer);
         }
     }
 
@@ -139,11 +139,11 @@ final class BodyWriter {
     }
 
     /** Stores a range of an object that the store has. */
-    Body copy(RequestContext context, ObjectContent content, ByteRange range, Order order, PendingWrite write)
+    StoredBody copy(RequestContext context, ObjectContent content, ByteRange range, WriteOptions options, PendingWrite write)
             throws ObjectStoreException {
         content.select(range);
         try {
-            return write(context, new StoredSource(content, range.length()), order, write);
+            return write(context, new StoredSource(content, range.length()), options, write);
         } catch (UnreadableSource e) {
             throw e.reason;
         } catch (IOException e) {
@@ -168,7 +168,7 @@ final class BodyWriter {
         }
 
         @Override
-        public Map<ChecksumAlgorithm, byte[]> expected() {
+        public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
             return Map.of();
         }
     }
@@ -187,13 +187,13 @@ final class BodyWriter {
      * Returns whether the body is stored inline in the metadata. Chunk files are used if the policy needs more replicas
      * than the metadata group has, if the metadata disk is full, and for all multipart parts.
      */
-    private boolean isInline(Order order, long bytes) {
-        return order.part() == 0 && node.storesInline(order.policy().policy(), bytes);
+    private boolean isInline(WriteOptions options, long bytes) {
+        return options.part() == 0 && node.storesInline(options.policy().policy(), bytes);
     }
 
-    /** Fills the buffer as far as the source has bytes, with no more than {@code room}; false if there was none left. */
-    private static boolean fill(ObjectSource source, ByteBuffer buffer, int room) throws IOException {
-        buffer.clear().limit(Math.min(buffer.capacity(), room));
+    /** Fills the buffer as far as the source has bytes, with no more than {@code maxBytes}; false if there was none left. */
+    private static boolean fill(ObjectSource source, ByteBuffer buffer, int maxBytes) throws IOException {
+        buffer.clear().limit(Math.min(buffer.capacity(), maxBytes));
         int read = 0;
         while (read >= 0 && buffer.hasRemaining()) {
             read = source.read(buffer);
@@ -211,14 +211,14 @@ final class BodyWriter {
         }
     }
 
-    private static void requireWhole(ObjectSource source, long received) throws ObjectStoreException {
+    private static void requireExactLength(ObjectSource source, long received) throws ObjectStoreException {
         if (source.length().isPresent() && received != source.length().getAsLong()) {
             throw new ObjectStoreException.WrongLength(source.length().getAsLong(), received);
         }
     }
 
     /** Verifies those of the client's checksums that have been computed. */
-    private static void compare(Map<ChecksumAlgorithm, byte[]> expected, Map<ChecksumAlgorithm, byte[]> known)
+    private static void verifyChecksums(Map<ChecksumAlgorithm, byte[]> expected, Map<ChecksumAlgorithm, byte[]> known)
             throws ObjectStoreException.ChecksumMismatch {
         for (Map.Entry<ChecksumAlgorithm, byte[]> one : expected.entrySet()) {
             byte[] value = known.get(one.getKey());
@@ -232,27 +232,27 @@ final class BodyWriter {
      * Verifies the remaining checksums by reading the body back, since a client may send one in a trailer without
      * announcing it.
      */
-    private void compareRest(Map<ChecksumAlgorithm, byte[]> expected, Map<ChecksumAlgorithm, byte[]> known, Order order,
+    private void verifyUnannouncedChecksums(Map<ChecksumAlgorithm, byte[]> expected, Map<ChecksumAlgorithm, byte[]> known, WriteOptions options,
             PendingWrite write) throws ObjectStoreException, IOException {
         Set<ChecksumAlgorithm> rest = EnumSet.noneOf(ChecksumAlgorithm.class);
         rest.addAll(expected.keySet());
         rest.removeAll(known.keySet());
         if (!rest.isEmpty()) {
             write.awaitSealed();
-            compare(expected, readBack(write, order, rest));
+            verifyChecksums(expected, readBack(write, options, rest));
         }
     }
 
     /** Checksums of what a write has stored and not yet committed. */
-    private Map<ChecksumAlgorithm, byte[]> readBack(PendingWrite write, Order order, Set<ChecksumAlgorithm> algorithms)
+    private Map<ChecksumAlgorithm, byte[]> readBack(PendingWrite write, WriteOptions options, Set<ChecksumAlgorithm> algorithms)
             throws ObjectStoreException, IOException {
         RunningChecksums checksums = new RunningChecksums(algorithms);
         ByteBuffer buffer = ByteBuffer.allocate(BlockChecksums.BLOCK_BYTES);
-        long length = order.sourceLength(write.metachunks().stream().mapToLong(Metachunk::length).sum());
-        Optional<DecryptedBody> plain = order.key().filter(_ -> length > 0)
-                .map(key -> new DecryptedBody(() -> DecryptedBody.altered(write.key()), key, length,
+        long length = options.sourceLength(write.metachunks().stream().mapToLong(Metachunk::length).sum());
+        Optional<DecryptedBody> plain = options.key().filter(_ -> length > 0)
+                .map(key -> new DecryptedBody(() -> DecryptedBody.tamperedError(write.key()), key, length,
                         new ByteRange(0, length)));
-        try (Uncommitted stored = new Uncommitted(write.metachunks())) {
+        try (UncommittedReader stored = new UncommittedReader(write.metachunks())) {
             while ((plain.isPresent() ? plain.get().read(stored::read, buffer) : stored.read(buffer)) >= 0) {
                 checksums.update(buffer.array(), 0, buffer.position());
                 buffer.clear();
@@ -262,13 +262,13 @@ final class BodyWriter {
     }
 
     /** Reads metachunks that the directory does not list yet. */
-    private final class Uncommitted implements AutoCloseable {
+    private final class UncommittedReader implements AutoCloseable {
         private final Iterator<Metachunk> metachunks;
         private Optional<MetachunkReader> reader = Optional.empty();
         private long at;
         private long length;
 
-        Uncommitted(List<Metachunk> metachunks) {
+        UncommittedReader(List<Metachunk> metachunks) {
             this.metachunks = metachunks.iterator();
         }
 

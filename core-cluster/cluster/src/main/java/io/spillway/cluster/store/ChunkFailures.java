@@ -17,17 +17,17 @@ final class ChunkFailures {
 
     static void report(Conscience conscience, VolumeId volume, ChunkException failure) {
         switch (failure) {
-            case ChunkException.NoSuchChunk _ -> conscience.report(volume, VolumeFault.MISSING_CHUNK);
-            case ChunkException.CorruptChunk _ -> conscience.report(volume, VolumeFault.DAMAGED_CHUNK);
+            case ChunkException.NoSuchChunk _ -> conscience.reportFault(volume, VolumeFault.MISSING_CHUNK);
+            case ChunkException.CorruptChunk _ -> conscience.reportFault(volume, VolumeFault.DAMAGED_CHUNK);
             case ChunkException.VolumeFailed _,ChunkException.VolumeRefused _,ChunkException.VolumeReadOnly _ ->
-                conscience.report(volume, VolumeFault.FAILED_ACCESS);
+                conscience.reportFault(volume, VolumeFault.FAILED_ACCESS);
             case ChunkException.VolumeFull _,ChunkException.VolumeLost _,ChunkException.TooManyReads _ -> {
                 // These are not faults: the score already reflects free space, and a lost volume has no score.
             }
         }
     }
 
-    static ObjectStoreException ofWrite(ChunkException failure) {
+    static ObjectStoreException toWriteError(ChunkException failure) {
         return switch (failure) {
             case ChunkException.VolumeFull full -> new ObjectStoreException.InsufficientStorage(full.getMessage());
             case ChunkException.VolumeFailed _,ChunkException.VolumeRefused _,ChunkException.VolumeReadOnly _,ChunkException.VolumeLost _,ChunkException.NoSuchChunk _,ChunkException.CorruptChunk _,ChunkException.TooManyReads _ ->
@@ -35,7 +35,7 @@ final class ChunkFailures {
         };
     }
 
-    static ObjectStoreException ofRead(ChunkException failure) {
+    static ObjectStoreException toReadError(ChunkException failure) {
         return switch (failure) {
             case ChunkException.NoSuchChunk _,ChunkException.CorruptChunk _,ChunkException.VolumeLost _ ->
                 new ObjectStoreException.Damaged("no good copy is left: " + failure.getMessage(), failure);

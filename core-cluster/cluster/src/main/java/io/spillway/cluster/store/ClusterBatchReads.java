@@ -83,7 +83,7 @@ record ClusterBatchReads(LocalNode node, AccessCheck access, ObjectEncryption en
         ContainerRef container = access.find(bucket).ref();
         List<Optional<Metachunk>> rows = new ArrayList<>();
         for (int from = 0; from < versions.size(); from += ROWS_PER_QUERY) {
-            rows.addAll(node.directory().only(container, versions.subList(from,
+            rows.addAll(node.directory().singleMetachunks(container, versions.subList(from,
                     Math.min(versions.size(), from + ROWS_PER_QUERY)).stream().map(ObjectStat::version).toList()));
         }
         Map<Integer, byte[]> bodies = new ConcurrentHashMap<>();
@@ -125,7 +125,7 @@ record ClusterBatchReads(LocalNode node, AccessCheck access, ObjectEncryption en
             while (bytes.hasRemaining()) {
                 int _ = reader.read(bytes.position(), bytes.remaining(), bytes.limit(), bytes);
             }
-            return Optional.of(bytes.array()).filter(_ -> !reader.isDamaged() && reader.missing().isEmpty());
+            return Optional.of(bytes.array()).filter(_ -> !reader.isDamaged() && reader.missingReplicas().isEmpty());
         } catch (ObjectStoreException _) {
             return Optional.empty();
         }

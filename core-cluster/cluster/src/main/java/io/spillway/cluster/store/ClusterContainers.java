@@ -56,7 +56,7 @@ abstract class ClusterContainers implements Containers {
 
     private void create(RequestContext context, ContainerName name, Optional<StoragePolicyName> storagePolicy,
             boolean locking) throws ObjectStoreException {
-        AccountName account = access.enterNew(context, Action.CREATE_CONTAINER, name);
+        AccountName account = access.authoriseNewContainer(context, Action.CREATE_CONTAINER, name);
         if (storagePolicy.isPresent()) {
             node.policies(name).get(storagePolicy.get());
         }
@@ -64,37 +64,37 @@ abstract class ClusterContainers implements Containers {
         if (outcome instanceof Outcome.Refused(Refusal.NameTaken taken)) {
             throw new ObjectStoreException.ContainerExists(name, taken.owner().equals(account));
         }
-        Proposals.applied(outcome, Subject.of(name));
+        Proposals.requireApplied(outcome, CommandSubject.of(name));
     }
 
     @Override
     public ContainerStat statContainer(RequestContext context, ContainerName name) throws ObjectStoreException {
-        return stat(access.enter(context, Action.STAT_CONTAINER, name));
+        return stat(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name));
     }
 
     @Override
     public List<ContainerStat> listContainers(RequestContext context) throws ObjectStoreException {
-        AccountName account = access.enterAccount(context, Action.LIST_CONTAINERS);
+        AccountName account = access.authoriseAccount(context, Action.LIST_CONTAINERS);
         return directory.containersOf(account).stream()
                 .filter(container -> container.state() == ContainerEntry.State.ACTIVE
-                        && access.shows(context, container))
+                        && access.isVisible(context, container))
                 .map(ClusterContainers::stat).toList();
     }
 
     @Override
     public void deleteContainer(RequestContext context, ContainerName name) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.DELETE_CONTAINER, name);
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.DELETE_CONTAINER, name);
         Outcome outcome = directory.deleteContainer(container.ref());
         while (outcome instanceof Outcome.Refused(Refusal.ContainerNotEmpty _)
                 && node.clock().instant().isBefore(context.deadline()) && abortUploadsIfEmpty(context, container)) {
             outcome = directory.deleteContainer(container.ref());
         }
-        Proposals.applied(outcome, Subject.of(name));
+        Proposals.requireApplied(outcome, CommandSubject.of(name));
     }
 
     /** Aborts one page of uploads, unless the container has versions. Returns whether it aborted any. */
     private boolean abortUploadsIfEmpty(RequestContext context, ContainerEntry container) throws ObjectStoreException {
-        if (directory.countLeftBehind(container.ref()) > 0 || !directory
+        if (directory.countDivergentVersions(container.ref()) > 0 || !directory
                 .versions(container.ref(), new VersionListRequest("", "", "", Optional.empty(), 1)).entries()
                 .isEmpty()) {
             return false;
@@ -117,42 +117,42 @@ abstract class ClusterContainers implements Containers {
         long free = node.conscience().scores().stream().filter(volume -> volume.score() > 0)
                 .mapToLong(volume -> volume.status().freeBytes()).sum();
         Capacity quota = directory.capacityByQuota(container);
-        return new Capacity(quota.used(), Math.min(quota.available(), free / security.volumes() * security.needed()));
+        return new Capacity(quota.used(), Math.min(quota.available(), free / security.volumes() * security.minFilesToRead()));
     }
 
     @Override
     public Tags containerTags(RequestContext context, ContainerName name) throws ObjectStoreException {
-        return directory.tags(access.enter(context, Action.STAT_CONTAINER, name).ref());
+        return directory.tags(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref());
     }
 
     @Override
     public void tagContainer(RequestContext context, ContainerName name, Tags tags) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.TAG_CONTAINER, name);
-        node.proposals().apply(context, new FileCommand.TagContainer(container.ref(), tags), Subject.of(name));
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.TAG_CONTAINER, name);
+        node.proposals().apply(context, new FileCommand.TagContainer(container.ref(), tags), CommandSubject.of(name));
     }
 
     @Override
     public List<NotificationRule> notifications(RequestContext context, ContainerName name)
             throws ObjectStoreException {
-        return directory.notifications(access.enter(context, Action.STAT_CONTAINER, name).ref());
+        return directory.notifications(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref());
     }
 
     @Override
     public void setNotifications(RequestContext context, ContainerName name, List<NotificationRule> rules)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.SET_NOTIFICATIONS, name);
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.SET_NOTIFICATIONS, name);
         for (NotificationRule rule : rules) {
             if (!directory.hasWebhook(container.account(), rule.webhook())) {
                 throw new ObjectStoreException.NoSuchWebhook(rule.webhook());
             }
         }
         node.proposals().apply(context, new FileCommand.SetNotifications(container.ref(), rules),
-                Subject.of(name));
+                CommandSubject.of(name));
     }
 
     @Override
     public Versioning versioning(RequestContext context, ContainerName name) throws ObjectStoreException {
-        return directory.versioning(access.enter(context, Action.STAT_CONTAINER, name).ref());
+        return directory.versioning(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref());
     }
 
     @Override
@@ -161,53 +161,53 @@ abstract class ClusterContainers implements Containers {
         if (versioning == Versioning.OFF) {
             throw new IllegalArgumentException("versioning can be suspended, but not turned off once enabled");
         }
-        ContainerEntry container = access.enter(context, Action.SET_VERSIONING, name);
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.SET_VERSIONING, name);
         node.proposals().apply(context, new FileCommand.SetVersioning(container.ref(), versioning),
-                Subject.of(name));
+                CommandSubject.of(name));
     }
 
     @Override
     public Optional<ObjectLock.Settings> objectLock(RequestContext context, ContainerName name)
             throws ObjectStoreException {
-        return directory.locking(access.enter(context, Action.STAT_CONTAINER, name).ref());
+        return directory.locking(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref());
     }
 
     @Override
     public void setObjectLock(RequestContext context, ContainerName name, ObjectLock.Settings settings)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.LOCK_CONTAINER, name);
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.LOCK_CONTAINER, name);
         if (settings.retention().isPresent()) {
-            node.requireAllowed(settings.retention().get());
+            node.requireRetentionWithinLimit(settings.retention().get());
         }
         node.proposals().apply(context, new FileCommand.LockContainer(container.ref(), settings),
-                Subject.of(name));
+                CommandSubject.of(name));
     }
 
     @Override
     public Optional<StoredLifecycle> lifecycle(RequestContext context, ContainerName name)
             throws ObjectStoreException {
-        return directory.lifecycle(access.enter(context, Action.STAT_CONTAINER, name).ref());
+        return directory.lifecycle(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref());
     }
 
     @Override
     public void setLifecycle(RequestContext context, ContainerName name, Optional<StoredLifecycle> lifecycle)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.SET_LIFECYCLE, name);
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.SET_LIFECYCLE, name);
         node.proposals().apply(context, new FileCommand.SetLifecycle(container.ref(), lifecycle),
-                Subject.of(name));
+                CommandSubject.of(name));
     }
 
     @Override
     public Optional<String> setting(RequestContext context, ContainerName name, String kind)
             throws ObjectStoreException {
         return Optional.ofNullable(
-                directory.documents().documents(access.enter(context, Action.STAT_CONTAINER, name).ref()).get(kind));
+                directory.documents().documents(access.resolveAndAuthorise(context, Action.STAT_CONTAINER, name).ref()).get(kind));
     }
 
     @Override
     public void configure(RequestContext context, ContainerName name, String kind, Optional<String> document)
             throws ObjectStoreException {
-        ContainerRef bucket = access.enter(context, Action.CONFIGURE_CONTAINER, name).ref();
+        ContainerRef bucket = access.resolveAndAuthorise(context, Action.CONFIGURE_CONTAINER, name).ref();
         if (Authorship.BUCKET_KINDS.contains(kind) && directory.levels().current().isAtLeast(FormatLevel.V25)
                 && context.principal() instanceof RequestContext.Principal.AccountPrincipal caller) {
             Map<String, String> stored = directory.documents().documents(bucket);
@@ -215,7 +215,7 @@ abstract class ClusterContainers implements Containers {
                 long now = node.clock().instant().getEpochSecond();
                 Authorship former = stored.containsKey(kind) ? Authorship.of(stored, kind, now) : Authorship.NONE;
                 directory.documents().setDocument(bucket, kind, document,
-                        former.rewritten(document.orElse(""), caller.lineage(now)));
+                        former.withNewValue(document.orElse(""), caller.lineage(now)));
                 return;
             }
         }
@@ -226,7 +226,7 @@ abstract class ClusterContainers implements Containers {
     public BucketConfiguration configuration(ContainerName name) throws ObjectStoreException {
         ContainerEntry container = directory.findForWrite(name)
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(name));
-        return new BucketConfiguration(container.account(), directory.documents().applied(container.ref()),
+        return new BucketConfiguration(container.account(), directory.documents().appliedDocuments(container.ref()),
                 access.stored(container).bucket());
     }
 

@@ -49,13 +49,13 @@ import io.spillway.cluster.directory.Refusal;
  */
 final class ClusterFileOperations implements FileOperations {
     /** Each failed attempt means that another client's change succeeded. */
-    private static final int ATTEMPTS = 20;
+    private static final int MAX_ATTEMPTS = 20;
 
     /** Half of the smallest log entry. */
     private static final int PAGE_BYTES = 128 << 10;
 
     /** The maximum encoded size of a rename, excluding its keys. */
-    private static final int RENAME_BYTES = 100;
+    private static final int RENAME_OVERHEAD_BYTES = 100;
 
     private final LocalNode node;
     private final AccessCheck access;
@@ -71,10 +71,10 @@ final class ClusterFileOperations implements FileOperations {
 
     @Override
     public void rename(RequestContext context, RenameRequest request) throws ObjectStoreException {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             ContainerEntry container = access.find(request.container());
             Optional<ObjectStat> source = current(container, request.source());
-            authoriseWrite(context.needing("s3:PutObject"), container, request.destination());
+            authoriseWrite(context.withRequiredPermissions("s3:PutObject"), container, request.destination());
             Rename rename;
             try {
                 rename = prepare(context, container, request, source);
@@ -91,31 +91,31 @@ final class ClusterFileOperations implements FileOperations {
                 return;
             }
         }
-        throw contended(request.source());
+        throw contentionError(request.source());
     }
 
     private Rename prepare(RequestContext context, ContainerEntry container, RenameRequest request,
             Optional<ObjectStat> found) throws ObjectStoreException {
-        ObjectStat source = readable(context, container, request.source(), found);
+        ObjectStat source = requireReadable(context, container, request.source(), found);
         authoriseMove(context, container, source, request.destination());
         if (!request.sourceCondition().test(source)) {
             throw new ObjectStoreException.PreconditionFailed("on the source");
         }
         Optional<ObjectStat> replaced = current(container, request.destination());
         if (!request.destinationCondition().test(replaced) && (replaced.isEmpty()
-                || !request.destinationCondition().test(joined(context, replaced.get())))) {
+                || !request.destinationCondition().test(resolveLargeObject(context, replaced.get())))) {
             throw new ObjectStoreException.PreconditionFailed("on the destination");
         }
-        return new Rename(request.source(), source.version(), request.destination(), expect(replaced));
+        return new Rename(request.source(), source.version(), request.destination(), expectedVersion(replaced));
     }
 
     @Override
     public RenamedPage renamePrefix(RequestContext context, PrefixRename request) throws ObjectStoreException {
         String prefix = request.source().value();
-        RequestContext listing = context.needing("s3:ListBucket")
+        RequestContext listing = context.withRequiredPermissions("s3:ListBucket")
                 .with(keys -> keys.replace(Map.of("s3:prefix", List.of(prefix))));
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            ContainerEntry container = access.enter(listing, Action.LIST_OBJECTS, request.container(), prefix);
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            ContainerEntry container = access.resolveAndAuthorise(listing, Action.LIST_OBJECTS, request.container(), prefix);
             ObjectReader.Listing page = node.directory()
                     .listDetails(container.ref(), new ListRequest(prefix, "", prefix, ListRequest.MAX_LIMIT - 1))
                     .listing();
@@ -127,13 +127,13 @@ final class ClusterFileOperations implements FileOperations {
             for (int bytes = 0; bytes < PAGE_BYTES && !left.isEmpty();) {
                 Rename rename = prepare(context, container, request, left.remove());
                 renames.add(rename);
-                bytes += RENAME_BYTES + rename.from().utf8().length + rename.to().utf8().length;
+                bytes += RENAME_OVERHEAD_BYTES + rename.from().utf8().length + rename.to().utf8().length;
             }
             if (renames.isEmpty() || commit(context, container, renames, Optional.empty())) {
                 return new RenamedPage(renames.size(), page.next().isPresent() || !left.isEmpty());
             }
         }
-        throw contended(request.source());
+        throw contentionError(request.source());
     }
 
     private Rename prepare(RequestContext context, ContainerEntry container, PrefixRename request, ObjectStat source)
@@ -145,20 +145,20 @@ final class ClusterFileOperations implements FileOperations {
         }
         ObjectKey to = new ObjectKey(
                 request.destination().value() + from.value().substring(request.source().value().length()));
-        authoriseWrite(context.needing("s3:PutObject"), container, to);
-        authoriseMove(context, container, readable(context, container, from, Optional.of(source)), to);
-        if (request.existing() == Existing.REPLACE) {
+        authoriseWrite(context.withRequiredPermissions("s3:PutObject"), container, to);
+        authoriseMove(context, container, requireReadable(context, container, from, Optional.of(source)), to);
+        if (request.existing() == ConflictMode.REPLACE) {
             return new Rename(from, source.version(), to, Optional.empty());
         }
         Optional<ObjectStat> replaced = current(container, to);
         if (replaced.filter(object -> object.size() > 0 || !to.equals(request.destination())).isPresent()) {
             throw new ObjectStoreException.PreconditionFailed("that " + to + " does not exist");
         }
-        return new Rename(from, source.version(), to, expect(replaced));
+        return new Rename(from, source.version(), to, expectedVersion(replaced));
     }
 
     /** A Swift large object as clients see it; any other object as it is. */
-    private Optional<ObjectStat> joined(RequestContext context, ObjectStat stored) throws ObjectStoreException {
+    private Optional<ObjectStat> resolveLargeObject(RequestContext context, ObjectStat stored) throws ObjectStoreException {
         return JoinedETags.find(store, context, ObjectRef.current(stored.ref().container(), stored.ref().key()))
                 .filter(found -> found.version().equals(stored.version())).or(() -> Optional.of(stored));
     }
@@ -170,7 +170,7 @@ final class ClusterFileOperations implements FileOperations {
         if (!source.container().equals(request.container()) || source.key().equals(request.key())) {
             throw new ObjectStoreException.CopyRequired("a move needs two different keys of one bucket");
         }
-        ContainerEntry container = access.enter(context.needing("s3:DeleteObject"), Action.DELETE_OBJECT,
+        ContainerEntry container = access.resolveAndAuthorise(context.withRequiredPermissions("s3:DeleteObject"), Action.DELETE_OBJECT,
                 ObjectRef.current(source.container(), source.key())).container();
         if (!node.directory().levels().current().isAtLeast(FormatLevel.V24)) {
             throw new ObjectStoreException.CopyRequired(
@@ -181,17 +181,17 @@ final class ClusterFileOperations implements FileOperations {
                         new WriteCondition.IfVersion(copied), node.newVersion(), commit.graces()));
     }
 
-    private static Optional<VersionId> expect(Optional<ObjectStat> replaced) {
+    private static Optional<VersionId> expectedVersion(Optional<ObjectStat> replaced) {
         return Optional.of(replaced.map(ObjectStat::version).orElse(VersionId.NULL));
     }
 
     @Override
     public <E extends Exception> ObjectStat updateAttributes(RequestContext context, ContainerName name, ObjectKey key,
             AttributeEdit<E> edit) throws ObjectStoreException, E {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             // It adds no bytes, so no quota applies, as for tags.
-            ContainerEntry container = access.enter(context.needing("s3:PutObject"), Action.TAG_OBJECT, name, key);
-            ObjectStat old = readable(context, container, key, current(container, key));
+            ContainerEntry container = access.resolveAndAuthorise(context.withRequiredPermissions("s3:PutObject"), Action.TAG_OBJECT, name, key);
+            ObjectStat old = requireReadable(context, container, key, current(container, key));
             requireUnfilteredRead(context, container, old);
             ObjectAttributes attributes = old.attributes().withVisible(edit.apply(old));
             requireUnfilteredWrite(context, container, old, key, attributes);
@@ -202,27 +202,27 @@ final class ClusterFileOperations implements FileOperations {
                         old.checksums(), old.storagePolicy(), old.storageClass(), old.partSizes(), old.lock());
             }
         }
-        throw contended(key);
+        throw contentionError(key);
     }
 
     @Override
     public DetailedListing listDetails(RequestContext context, ContainerName name, ListRequest request)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.LIST_OBJECTS, name, request.prefix());
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.LIST_OBJECTS, name, request.prefix());
         DetailedListing page = node.directory().listDetails(container.ref(), request);
         // A policy must see the keys of a HEAD, not those of the listing.
-        RequestContext head = context.needing("s3:GetObject").with(keys -> keys.replace(
+        RequestContext head = context.withRequiredPermissions("s3:GetObject").with(keys -> keys.replace(
                 Map.of("s3:prefix", List.of(), "s3:delimiter", List.of(), "s3:max-keys", List.of())));
         Map<String, Details> shown = new HashMap<>();
         for (Details details : page.details().values()) {
-            if (shows(head, container, details.stat())) {
+            if (mayShowDetails(head, container, details.stat())) {
                 shown.put(details.stat().ref().key().value(), details);
             }
         }
         return new DetailedListing(page.listing(), page.markers(), shown);
     }
 
-    private boolean shows(RequestContext head, ContainerEntry container, ObjectStat object)
+    private boolean mayShowDetails(RequestContext head, ContainerEntry container, ObjectStat object)
             throws ObjectStoreException {
         try {
             access.authorise(head, Action.READ_OBJECT, container, object.ref().key(), Optional.of(object));
@@ -238,9 +238,9 @@ final class ClusterFileOperations implements FileOperations {
         return node.directory().current(container.ref(), key).map(version -> version.stat(container.name()));
     }
 
-    private ObjectStat readable(RequestContext context, ContainerEntry container, ObjectKey key,
+    private ObjectStat requireReadable(RequestContext context, ContainerEntry container, ObjectKey key,
             Optional<ObjectStat> found) throws ObjectStoreException {
-        access.authorise(context.needing("s3:GetObject"), Action.READ_OBJECT, container, key, found);
+        access.authorise(context.withRequiredPermissions("s3:GetObject"), Action.READ_OBJECT, container, key, found);
         return found.orElseThrow(() -> new ObjectStoreException.NoSuchKey(container.name(), key));
     }
 
@@ -248,17 +248,17 @@ final class ClusterFileOperations implements FileOperations {
     private void authoriseMove(RequestContext context, ContainerEntry container, ObjectStat source, ObjectKey to)
             throws ObjectStoreException {
         ObjectKey from = source.ref().key();
-        access.authorise(context.needing("s3:DeleteObject"), Action.DELETE_OBJECT, container, from,
+        access.authorise(context.withRequiredPermissions("s3:DeleteObject"), Action.DELETE_OBJECT, container, from,
                 Optional.of(source));
         if (!source.tags().equals(Tags.NONE)) {
-            access.authorise(context.needing("s3:GetObjectTagging"), Action.READ_OBJECT, container, from,
+            access.authorise(context.withRequiredPermissions("s3:GetObjectTagging"), Action.READ_OBJECT, container, from,
                     Optional.of(source));
-            authoriseWrite(context.needing("s3:PutObject", "s3:PutObjectTagging")
+            authoriseWrite(context.withRequiredPermissions("s3:PutObject", "s3:PutObjectTagging")
                     .with(keys -> keys.addRequestTags(source.tags().pairs())), container, to);
         }
         Optional<String> acl = source.attributes().system(Acl.NAME);
-        if (acl.isPresent() && access.stored(container).bucket().effective(acl, container.account()).grantsToOthers()) {
-            authoriseWrite(context.needing("s3:PutObjectAcl"), container, to);
+        if (acl.isPresent() && access.stored(container).bucket().effectiveAcl(acl, container.account()).grantsToOthers()) {
+            authoriseWrite(context.withRequiredPermissions("s3:PutObjectAcl"), container, to);
         }
         requireUnfilteredRead(context, container, source);
         requireUnfilteredWrite(context, container, source, to, source.attributes());
@@ -307,13 +307,13 @@ final class ClusterFileOperations implements FileOperations {
             case Outcome.Refused(Refusal.LevelTooLow _) -> throw new ObjectStoreException.CopyRequired(
                     "changes in place are off until the operator runs spillway cluster upgrade finish");
             case Outcome other -> {
-                Proposals.applied(other, Subject.of(container.name()));
+                Proposals.requireApplied(other, CommandSubject.of(container.name()));
                 yield true;
             }
         };
     }
 
-    private static ObjectStoreException contended(ObjectKey key) {
+    private static ObjectStoreException contentionError(ObjectKey key) {
         return new ObjectStoreException.Unavailable("other clients keep changing " + key + "; try again",
                 Duration.ofSeconds(1));
     }

@@ -52,7 +52,7 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
     private final Uploads uploads;
     private final ClusterFileOperations files;
 
-    public ClusterObjectStore(LocalNode node, Authoriser authoriser, ReadNotes readNotes, ObjectEncryption encryption) {
+    public ClusterObjectStore(LocalNode node, Authoriser authoriser, ReadTracker readNotes, ObjectEncryption encryption) {
         super(node, authoriser, readNotes, encryption);
         writes = new VersionWrites(node, access, this, encryption);
         imports = new VersionImports(node, access, encryption);
@@ -81,35 +81,35 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
     }
 
     @Override
-    public void tag(RequestContext context, ObjectRef ref, Tags tags) throws ObjectStoreException {
-        StoredAccess target = access.enter(context.with(keys -> keys.addRequestTags(tags.pairs())), Action.TAG_OBJECT,
+    public void setTags(RequestContext context, ObjectRef ref, Tags tags) throws ObjectStoreException {
+        StoredAccess target = access.resolveAndAuthorise(context.with(keys -> keys.addRequestTags(tags.pairs())), Action.TAG_OBJECT,
                 ref);
         ContainerEntry container = target.container();
         Outcome outcome = node.proposals().propose(context,
                 new ObjectCommand.TagObject(container.ref(), ref.key(), ref.version(), tags));
         if (outcome instanceof Outcome.Refused(Refusal.NoSuchKey _)
                 || outcome instanceof Outcome.Refused(Refusal.NoSuchVersion _)) {
-            throw absent(container, ref);
+            throw notFoundError(container, ref);
         }
-        Proposals.applied(outcome, Subject.of(ref, WriteCondition.ALWAYS));
+        Proposals.requireApplied(outcome, CommandSubject.of(ref, WriteCondition.ALWAYS));
     }
 
     @Override
     public void authorise(RequestContext context, Action action, ObjectRef ref) throws ObjectStoreException {
         if (action == Action.WRITE_OBJECT) {
-            access.enterToPut(context, ref.container(), ref.key());
+            access.authorisePut(context, ref.container(), ref.key());
         } else {
-            access.enter(context, action, ref);
+            access.resolveAndAuthorise(context, action, ref);
         }
     }
 
     @Override
     public void setAcl(RequestContext context, ObjectRef version, Acl acl) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.TAG_OBJECT, version).container();
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.TAG_OBJECT, version).container();
         node.proposals().apply(
                 context, new ObjectCommand.SetObjectAcl(container.ref(), version.key(),
                         version.version().orElseThrow(), acl.encode(container.account())),
-                Subject.of(version, WriteCondition.ALWAYS));
+                CommandSubject.of(version, WriteCondition.ALWAYS));
     }
 
     private static void addKeys(ObjectLock.Change change, ConditionKeys keys) {
@@ -121,34 +121,34 @@ public final class ClusterObjectStore extends ClusterReads implements ObjectStor
     }
 
     @Override
-    public void lock(RequestContext context, ObjectRef ref, ObjectLock.Change change, Bypass bypass)
+    public void changeLock(RequestContext context, ObjectRef ref, ObjectLock.Change change, Bypass bypass)
             throws ObjectStoreException {
-        StoredAccess target = access.enter(context.with(keys -> addKeys(change, keys)), Action.LOCK_OBJECT, ref);
+        StoredAccess target = access.resolveAndAuthorise(context.with(keys -> addKeys(change, keys)), Action.LOCK_OBJECT, ref);
         ContainerEntry container = target.container();
         if (change instanceof ObjectLock.Change.Retain(Optional<ObjectLock.Retention> retention)) {
-            node.requireAllowed(retention);
+            node.requireRetentionWithinLimit(retention);
         }
         // S3 has no bypass header for legal holds, so the bypass is always requested.
         Bypass asked = change instanceof ObjectLock.Change.Hold ? Bypass.GOVERNANCE : bypass;
         Outcome outcome = node.proposals().propose(context, new ObjectCommand.LockObject(container.ref(), ref.key(),
-                ref.version(), change, access.bypass(context, asked, target, ref.key())));
+                ref.version(), change, access.permittedBypass(context, asked, target, ref.key())));
         if (outcome instanceof Outcome.Refused(Refusal.NoSuchKey _)
                 || outcome instanceof Outcome.Refused(Refusal.NoSuchVersion _)) {
-            throw absent(container, ref);
+            throw notFoundError(container, ref);
         }
-        Proposals.applied(outcome, Subject.of(ref, WriteCondition.ALWAYS));
+        Proposals.requireApplied(outcome, CommandSubject.of(ref, WriteCondition.ALWAYS));
     }
 
     @Override
     public Deletion delete(RequestContext context, ObjectRef ref, WriteCondition condition, Bypass bypass)
             throws ObjectStoreException {
-        StoredAccess target = access.enter(context, Action.DELETE_OBJECT, ref);
+        StoredAccess target = access.resolveAndAuthorise(context, Action.DELETE_OBJECT, ref);
         ContainerEntry container = target.container();
         Outcome.Applied applied = node.proposals().apply(context, new ObjectCommand.DeleteObject(container.ref(),
                 ref.key(), ref.version(), JoinedETags.translate(this, context, ref, condition), node.newVersion(),
                 node.settings().graces(),
-                access.bypass(context, bypass, target, ref.key())),
-                Subject.of(ref, condition));
+                access.permittedBypass(context, bypass, target, ref.key())),
+                CommandSubject.of(ref, condition));
         return switch (applied) {
             case Outcome.Marked(VersionId marker) -> new Deletion(Optional.of(marker), true);
             case Outcome.Deleted(var _, boolean marker) -> new Deletion(ref.version(), marker);

@@ -42,16 +42,16 @@ import org.slf4j.LoggerFactory;
 /** The reads of one node's store. Each asks the directory where the bytes are. */
 abstract class ClusterReads extends ClusterContainers implements ObjectReader, ArchivedObjects {
     /** A read retries this often if the key is overwritten between its two metadata lookups. */
-    private static final int ATTEMPTS = 10;
+    private static final int MAX_ATTEMPTS = 10;
     private static final Logger LOG = LoggerFactory.getLogger(ClusterReads.class);
 
-    private final ReadNotes readNotes;
+    private final ReadTracker readNotes;
     private final TieredReads tiered;
     private final ObjectEncryption encryption;
     private volatile ObjectFilters filters = ObjectFilters.NONE;
     private volatile Optional<RestoreEvents> restoreEvents = Optional.empty();
 
-    ClusterReads(LocalNode node, Authoriser authoriser, ReadNotes readNotes, ObjectEncryption encryption) {
+    ClusterReads(LocalNode node, Authoriser authoriser, ReadTracker readNotes, ObjectEncryption encryption) {
         super(node, authoriser);
         this.readNotes = readNotes;
         this.encryption = encryption;
@@ -62,24 +62,24 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
         return filters;
     }
 
-    public void cacheIn(ReadCache cache) {
-        tiered.cacheIn(cache);
+    public void setCache(ReadCache cache) {
+        tiered.setCache(cache);
     }
 
-    public void announceBy(RestoreEvents events) {
+    public void setRestoreEvents(RestoreEvents events) {
         restoreEvents = Optional.of(events);
     }
 
-    public void filterBy(ObjectFilters installed) {
+    public void setFilters(ObjectFilters installed) {
         filters = installed;
     }
 
     @Override
     public ObjectContent get(RequestContext context, ObjectRef ref) throws ObjectStoreException {
-        Opened opened = open(context, ref);
+        OpenedObject opened = open(context, ref);
         ObjectContent content = encryption.decrypt(opened.content(), context.encryption().key(),
-                () -> node.conscience().doubt(new Conscience.Doubt(opened.container().ref(),
-                        opened.content().stat().version().value(), Conscience.Doubt.TAMPERED)));
+                () -> node.conscience().reportSuspect(new Conscience.SuspectMetachunk(opened.container().ref(),
+                        opened.content().stat().version().value(), Conscience.SuspectMetachunk.TAMPERED)));
         Optional<ObjectFilters.ReadFilter> filter = filters.onRead(context, opened.container().account(),
                 content.stat());
         return filter.isPresent() ? filter.get().apply(content) : content;
@@ -97,23 +97,23 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
         return open(context, ref).content();
     }
 
-    private record Opened(ContainerEntry container, ObjectContent content) {}
+    private record OpenedObject(ContainerEntry container, ObjectContent content) {}
 
-    private Opened open(RequestContext context, ObjectRef ref) throws ObjectStoreException {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            StoredAccess target = access.enter(context, Action.READ_OBJECT, ref);
+    private OpenedObject open(RequestContext context, ObjectRef ref) throws ObjectStoreException {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            StoredAccess target = access.resolveAndAuthorise(context, Action.READ_OBJECT, ref);
             ContainerEntry container = target.container();
             ObjectVersion version = resolve(context, target, ref);
             ObjectStat stat = version.stat(ref.container());
             Optional<StoredContent> content = StoredContent.open(node, container.ref(),
-                    ref.version().isEmpty() ? current(directory, container, stat) : stat);
+                    ref.version().isEmpty() ? withExpiration(directory, container, stat) : stat);
             if (content.isPresent()) {
                 if (ref.version().isEmpty()) {
-                    content.get().askedByKey();
+                    content.get().markRequestedByKey();
                 }
-                readNotes.note(context, container.ref(), version, content.get());
+                readNotes.recordRead(context, container.ref(), version, content.get());
                 readNotes.flushIfFilling(node.directory(), node.threads());
-                return new Opened(container, content.get().through(tiered, context.principal()));
+                return new OpenedObject(container, content.get().withTieredReads(tiered, context.principal()));
             }
         }
         throw new ObjectStoreException.Unavailable(ref + " keeps being overwritten; try again", Duration.ofSeconds(1));
@@ -121,7 +121,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
 
     @Override
     public ObjectStat stat(RequestContext context, ObjectRef ref) throws ObjectStoreException {
-        StoredAccess target = access.enter(context, Action.READ_OBJECT, ref);
+        StoredAccess target = access.resolveAndAuthorise(context, Action.READ_OBJECT, ref);
         ContainerEntry container = target.container();
         ObjectStat stat = resolve(target, ref).stat(ref.container());
         if ((context.access().readsContent() || context.access().source().isPresent())
@@ -131,12 +131,12 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
                 return filtered.stat();
             }
         }
-        return ref.version().isEmpty() ? current(directory, container, stat) : stat;
+        return ref.version().isEmpty() ? withExpiration(directory, container, stat) : stat;
     }
 
     /** Adds the object's lifecycle expiration time. */
-    static ObjectStat current(ContainerRows rows, ContainerEntry container, ObjectStat stat) {
-        return deadlines(rows, container).map(stat::under).orElse(stat);
+    static ObjectStat withExpiration(ContainerRows rows, ContainerEntry container, ObjectStat stat) {
+        return deadlines(rows, container).map(stat::withExpiry).orElse(stat);
     }
 
     /** Returns the bucket's lifecycle deadlines. Unreadable rules are logged, and never fail a read or write. */
@@ -151,10 +151,10 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
 
     @Override
     public Listing list(RequestContext context, ContainerName name, ListRequest request) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.LIST_OBJECTS, name, request.prefix());
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.LIST_OBJECTS, name, request.prefix());
         VersionPage page = directory.list(container.ref(), request);
         return new Listing(
-                page.versions().stream().map(version -> filters.listed(context, version.stat(name))).toList(),
+                page.versions().stream().map(version -> filters.describeInListing(context, version.stat(name))).toList(),
                 page.prefixes(),
                 page.next());
     }
@@ -162,25 +162,25 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
     @Override
     public VersionListing listVersions(RequestContext context, ContainerName name, VersionListRequest request)
             throws ObjectStoreException {
-        return directory.versions(access.enter(context, Action.LIST_OBJECTS, name, request.prefix()).ref(), request);
+        return directory.versions(access.resolveAndAuthorise(context, Action.LIST_OBJECTS, name, request.prefix()).ref(), request);
     }
 
     @Override
     public Optional<Restoration> restoration(RequestContext context, ObjectRef ref) throws ObjectStoreException {
-        StoredAccess target = access.enter(context, Action.READ_OBJECT, ref);
+        StoredAccess target = access.resolveAndAuthorise(context, Action.READ_OBJECT, ref);
         ContainerEntry container = target.container();
-        return remote(container, resolve(target, ref)).flatMap(node.remote()::restoration);
+        return findRemoteCopy(container, resolve(target, ref)).flatMap(node.remote()::restoration);
     }
 
     /** Requires write permission, because a restore costs money. */
     @Override
     public Optional<Restoration> restore(RequestContext context, ObjectRef ref, int days, Speed speed)
             throws ObjectStoreException {
-        StoredAccess target = access.enter(context, Action.RESTORE_OBJECT, ref);
+        StoredAccess target = access.resolveAndAuthorise(context, Action.RESTORE_OBJECT, ref);
         ContainerEntry container = target.container();
         ObjectVersion version = resolve(target, ref);
         ObjectStat stat = version.stat(ref.container());
-        Optional<RemoteCopy> copy = remote(container, version);
+        Optional<RemoteCopy> copy = findRemoteCopy(container, version);
         if (copy.isEmpty() || !(stat.isArchived() || node.remote().needsRestore(copy.get()))) {
             throw new ObjectStoreException.NotArchived(ref, stat.storageClass());
         }
@@ -189,7 +189,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
         }
         Optional<Restoration> before = node.remote().restore(copy.get(), days, speed);
         if (restoreEvents.isPresent()) {
-            restoreEvents.get().requested(context, container, version);
+            restoreEvents.get().recordRequest(context, container, version);
         }
         return before;
     }
@@ -198,7 +198,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
      * Returns the remote location of a version without local data. Any metachunk will do, since all are in one remote
      * object.
      */
-    private Optional<RemoteCopy> remote(ContainerEntry container, ObjectVersion version) throws ObjectStoreException {
+    private Optional<RemoteCopy> findRemoteCopy(ContainerEntry container, ObjectVersion version) throws ObjectStoreException {
         return directory.metachunks(container.ref(), version.version(), 0, 1).stream().map(Metachunk::location)
                 .filter(Location.Remote.class::isInstance).map(location -> ((Location.Remote) location).copy())
                 .findFirst();
@@ -208,7 +208,7 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
     private ObjectVersion resolve(RequestContext context, StoredAccess target, ObjectRef ref)
             throws ObjectStoreException {
         Optional<ObjectVersion> kept = context.principal() instanceof SystemPrincipal && ref.version().isPresent()
-                ? directory.kept(target.container().ref(), ref.key(), ref.version().get())
+                ? directory.findIncludingExpired(target.container().ref(), ref.key(), ref.version().get())
                 : Optional.empty();
         return kept.isPresent() ? kept.get() : resolve(target, ref);
     }
@@ -217,13 +217,13 @@ abstract class ClusterReads extends ClusterContainers implements ObjectReader, A
     ObjectVersion resolve(StoredAccess target, ObjectRef ref) throws ObjectStoreException {
         Optional<ObjectVersion> found = target.find();
         if (found.isEmpty()) {
-            throw absent(target.container(), ref);
+            throw notFoundError(target.container(), ref);
         }
         return found.get();
     }
 
     /** Builds the error for a missing object, naming its delete marker if there is one. */
-    ObjectStoreException absent(ContainerEntry container, ObjectRef ref) throws ObjectStoreException {
+    ObjectStoreException notFoundError(ContainerEntry container, ObjectRef ref) throws ObjectStoreException {
         Optional<DeleteMarker> marker = directory.marker(container.ref(), ref.key(), ref.version());
         return ref.version().isEmpty()
                 ? new ObjectStoreException.NoSuchKey(ref.container(), ref.key(), marker)

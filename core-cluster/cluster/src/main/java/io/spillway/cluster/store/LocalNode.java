@@ -36,16 +36,16 @@ import io.spillway.cluster.placement.StoragePolicy;
  *
  * @param reads the running reads
  * @param remote reads data in targets
- * @param inlineRoom whether the metadata disk has space for inline objects
+ * @param hasInlineSpace whether the metadata disk has space for inline objects
  * @param threads virtual threads that seal replicas in parallel
  * @param random a secure, thread-safe source of chunk and version IDs
  */
 public record LocalNode(StoreSettings settings, Directory directory, Conscience conscience, OpenReads reads,
         RemoteChunks remote,
-        BooleanSupplier inlineRoom, Executor threads, InstantSource clock, RandomGenerator random) {
+        BooleanSupplier hasInlineSpace, Executor threads, InstantSource clock, RandomGenerator random) {
     /** Returns this node with another reader of remote data. */
-    public LocalNode reading(RemoteChunks other) {
-        return new LocalNode(settings, directory, conscience, reads, other, inlineRoom, threads, clock, random);
+    public LocalNode withRemote(RemoteChunks other) {
+        return new LocalNode(settings, directory, conscience, reads, other, hasInlineSpace, threads, clock, random);
     }
 
     Placement placement() {
@@ -55,15 +55,15 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
     /**
      * Returns a stored object's policy, or the default if the object came from another site with a policy unknown here.
      */
-    StoragePolicies.Chosen storagePolicy(ContainerName bucket, StoragePolicyName name) throws ObjectStoreException {
+    StoragePolicies.NamedPolicy storagePolicy(ContainerName bucket, StoragePolicyName name) throws ObjectStoreException {
         StoragePolicies policies = policies(bucket);
-        return policies.get(policies.policies().containsKey(name) ? name : policies.standard(conscience.nodes()));
+        return policies.get(policies.policies().containsKey(name) ? name : policies.standard(conscience.nodeCount()));
     }
 
     /** The storage policy of a new object. */
-    StoragePolicies.Chosen choosePolicy(ContainerEntry bucket, Optional<StoragePolicyName> requested)
+    StoragePolicies.NamedPolicy choosePolicy(ContainerEntry bucket, Optional<StoragePolicyName> requested)
             throws ObjectStoreException {
-        return policies(bucket.name()).choose(requested, bucket.storagePolicy(), conscience.nodes());
+        return policies(bucket.name()).choose(requested, bucket.storagePolicy(), conscience.nodeCount());
     }
 
     /** The storage policies of a bucket's namespace. */
@@ -95,7 +95,7 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
     }
 
     /** Refuses a lock that would hold for longer than the appliance allows. */
-    void requireAllowed(Optional<Retention> retention) throws ObjectStoreException.RetentionTooLong {
+    void requireRetentionWithinLimit(Optional<Retention> retention) throws ObjectStoreException.RetentionTooLong {
         Instant latest = clock.instant().plus(settings.longestRetention());
         if (retention.filter(given -> given.until().isAfter(latest)).isPresent()) {
             throw new ObjectStoreException.RetentionTooLong(settings.longestRetention());
@@ -103,7 +103,7 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
     }
 
     @SuppressWarnings("JavaPeriodGetDays") // a retention has years or days, never months
-    void requireAllowed(DefaultRetention retention) throws ObjectStoreException.RetentionTooLong {
+    void requireRetentionWithinLimit(DefaultRetention retention) throws ObjectStoreException.RetentionTooLong {
         // A hundred years, which S3 allows, are as long as its 36,500 days.
         long days = retention.period().getYears() * 365L + retention.period().getDays();
         if (days > settings.longestRetention().toDays()) {
@@ -112,14 +112,14 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
     }
 
     /** Borrows a buffer, which the caller must return to {@link StoreSettings#readBuffers}. */
-    ByteBuffer readBuffer() throws ObjectStoreException.Unavailable {
-        return settings.readBuffers().take().orElseThrow(() -> new ObjectStoreException.Unavailable(
+    ByteBuffer borrowReadBuffer() throws ObjectStoreException.Unavailable {
+        return settings.readBuffers().borrow().orElseThrow(() -> new ObjectStoreException.Unavailable(
                 "too many reads are running on this node", Duration.ofSeconds(1)));
     }
 
     /** Borrows a buffer, which the caller must return to {@link StoreSettings#writeBuffers}. */
-    ByteBuffer writeBuffer() throws ObjectStoreException.Unavailable {
-        return settings.writeBuffers().take().orElseThrow(() -> new ObjectStoreException.Unavailable(
+    ByteBuffer borrowWriteBuffer() throws ObjectStoreException.Unavailable {
+        return settings.writeBuffers().borrow().orElseThrow(() -> new ObjectStoreException.Unavailable(
                 "too many writes are running on this node", Duration.ofSeconds(1)));
     }
 
@@ -133,9 +133,9 @@ public record LocalNode(StoreSettings settings, Directory directory, Conscience 
 
     /** Whether an object of this length stays in its bucket's file, which must have as many copies as its policy. */
     boolean storesInline(StoragePolicy policy, long length) {
-        int nodes = conscience.nodes();
+        int nodes = conscience.nodeCount();
         return length <= settings.inlineBytes()
                 && policy.asCopies(nodes).security().volumes() <= Math.min(nodes, GroupPlanner.GROUP_SIZE)
-                && inlineRoom.getAsBoolean();
+                && hasInlineSpace.getAsBoolean();
     }
 }

@@ -16,7 +16,7 @@ import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
-import io.spillway.cluster.api.object.ObjectContent.FileStretch;
+import io.spillway.cluster.api.object.ObjectContent.VerifiedRegion;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.chunk.BlockChecksums;
 import io.spillway.cluster.chunk.ChunkDescription.ChunkDigest;
@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
  * Reads one metachunk from the first source that works: inline data, local replicas, then the target. After a replica
  * fails, its volume is reported and the read continues at the same offset on the next source.
  */
-final class MetachunkReader implements TieredRead.Direct {
+final class MetachunkReader implements TieredRead.DirectReader {
     private final LocalNode node;
-    private final Opening opening;
+    private final ChunkOpener opener;
     private final ChunkDigest digest;
     /** The inline data; empty if there is none or it is corrupt. */
     private final Optional<InlineBytes> inline;
@@ -45,43 +45,43 @@ final class MetachunkReader implements TieredRead.Direct {
     private final Optional<RemoteCopy> remote;
     private @Nullable ChunkReplica replica;
     private @Nullable ChunkReader local;
-    private @Nullable RemoteBlocks far;
+    private @Nullable RemoteBlockReader remoteReader;
     private Optional<ObjectStoreException> failure = Optional.empty();
 
     /** Opens a replica on a volume. */
-    interface Opening {
-        ChunkReader of(ChunkVolume volume, ChunkId chunk, ChunkDigest expected) throws ChunkException;
+    interface ChunkOpener {
+        ChunkReader openChunk(ChunkVolume volume, ChunkId chunk, ChunkDigest expected) throws ChunkException;
     }
 
     MetachunkReader(LocalNode node, Metachunk metachunk) {
         this(node, metachunk, ChunkVolume::open);
     }
 
-    MetachunkReader(LocalNode node, Metachunk metachunk, Opening opening) {
-        this.opening = opening;
+    MetachunkReader(LocalNode node, Metachunk metachunk, ChunkOpener opener) {
+        this.opener = opener;
         this.node = node;
         digest = new ChunkDigest(Math.toIntExact(metachunk.length()),
                 BlockChecksums.fromBytes(metachunk.blocks().bytes()));
         Optional<InlineBytes> kept = LocalReplicas.inlineOf(metachunk.location());
-        inline = kept.filter(this::isWhole);
+        inline = kept.filter(this::verifyInline);
         hasInline = kept.filter(bytes -> bytes.length() > 0).isPresent();
         List<ChunkReplica> files = LocalReplicas.of(metachunk.location()).stream().filter(ChunkReplica::isMade)
                 .toList();
         Optional<ErasureCode> code = files.isEmpty() ? Optional.empty() : new Location.Local(files).code();
         untried = new ArrayDeque<>(code.isPresent() ? List.of() : node.conscience().nearestFirst(files));
         if (code.isPresent()) {
-            local = new FragmentReader(code.get(), files, digest, node.settings().stripeBuffers(), new Fragments());
+            local = new FragmentReader(code.get(), files, digest, node.settings().stripeBuffers(), new FragmentAccess());
         }
         remote = LocalReplicas.remoteOf(metachunk.location());
     }
 
-    private final class Fragments implements FragmentReader.Access {
+    private final class FragmentAccess implements FragmentReader.Access {
         /** This exceeds a busy hard disk's latency, because reconstruction multiplies the load. */
-        private static final Duration SLOW = Duration.ofSeconds(1);
+        private static final Duration SLOW_READ_TIMEOUT = Duration.ofSeconds(1);
 
         @Override
         public ChunkReader open(ChunkReplica file, ChunkDigest expected) throws ChunkException {
-            return opening.of(node.conscience().volumeOf(file), file.chunk(), expected);
+            return opener.openChunk(node.conscience().volumeOf(file), file.chunk(), expected);
         }
 
         @Override
@@ -95,18 +95,18 @@ final class MetachunkReader implements TieredRead.Direct {
         }
 
         @Override
-        public void failed(ChunkReplica file, ChunkException why) {
-            report(file, why);
+        public void reportFailure(ChunkReplica file, ChunkException why) {
+            reportFault(file, why);
         }
 
         @Override
         public Optional<Duration> slowAfter() {
-            return Optional.of(SLOW);
+            return Optional.of(SLOW_READ_TIMEOUT);
         }
     }
 
     /** Verifies inline data, which is at most one block. */
-    private boolean isWhole(InlineBytes bytes) {
+    private boolean verifyInline(InlineBytes bytes) {
         if (bytes.length() == digest.length()
                 && digest.blocks().matches(0, bytes.slice(0, bytes.length()))) {
             return true;
@@ -134,11 +134,11 @@ final class MetachunkReader implements TieredRead.Direct {
             try {
                 return open().read(offset, wanted, target);
             } catch (ChunkException e) {
-                failed(e);
+                handleFailure(e);
             }
         }
         try {
-            return readFar(offset, wanted, end, target);
+            return readRemote(offset, wanted, end, target);
         } catch (ObjectStoreException.Shredded e) {
             // Shredding is permanent, so prefer the retryable error of an offline local replica.
             throw failure.filter(ObjectStoreException.Unavailable.class::isInstance).orElse(e);
@@ -149,12 +149,12 @@ final class MetachunkReader implements TieredRead.Direct {
      * Returns a verified file region of a replica on this node for zero-copy sending; empty if the caller must use
      * {@link #read}.
      */
-    Optional<FileStretch> stretch(long offset, int wanted) {
+    Optional<VerifiedRegion> stretch(long offset, int wanted) {
         while (local != null || !untried.isEmpty()) {
             try {
                 return open().stretch(offset, wanted);
             } catch (ChunkException e) {
-                failed(e);
+                handleFailure(e);
             }
         }
         return Optional.empty();
@@ -171,7 +171,7 @@ final class MetachunkReader implements TieredRead.Direct {
     }
 
     /** Returns the replicas that were not found on their volumes. */
-    List<ChunkReplica> missing() {
+    List<ChunkReplica> missingReplicas() {
         return missing;
     }
 
@@ -180,21 +180,21 @@ final class MetachunkReader implements TieredRead.Direct {
         if (open == null) {
             ChunkReplica next = untried.removeFirst();
             replica = next;
-            open = opening.of(node.conscience().volumeOf(next), next.chunk(), digest);
+            open = opener.openChunk(node.conscience().volumeOf(next), next.chunk(), digest);
             local = open;
         }
         return open;
     }
 
-    private void failed(ChunkException e) {
+    private void handleFailure(ChunkException e) {
         closeLocal();
-        failure = Optional.of(ChunkFailures.ofRead(e));
+        failure = Optional.of(ChunkFailures.toReadError(e));
         if (replica != null) {
-            report(replica, e);
+            reportFault(replica, e);
         }
     }
 
-    private void report(ChunkReplica tried, ChunkException e) {
+    private void reportFault(ChunkReplica tried, ChunkException e) {
         if (e instanceof ChunkException.NoSuchChunk) {
             missing.add(tried);
         } else {
@@ -203,24 +203,24 @@ final class MetachunkReader implements TieredRead.Direct {
         }
     }
 
-    private int readFar(long offset, int wanted, long end, ByteBuffer target) throws ObjectStoreException {
-        if (far == null) {
+    private int readRemote(long offset, int wanted, long end, ByteBuffer target) throws ObjectStoreException {
+        if (remoteReader == null) {
             if (remote.isEmpty()) {
                 throw failure.orElseThrow();
             }
             // A read of the whole metachunk is always verified against the directory's checksums.
             if (wanted == end - offset && wanted <= target.remaining()
                     && wanted < Math.min(BlockChecksums.BLOCK_BYTES, digest.length())
-                    && readChecked(remote.get(), new ByteRange(offset, wanted), target)) {
+                    && tryReadShortRange(remote.get(), new ByteRange(offset, wanted), target)) {
                 return wanted;
             }
-            far = new RemoteBlocks(node, remote.get(), digest);
+            remoteReader = new RemoteBlockReader(node, remote.get(), digest);
         }
-        return far.read(offset, wanted, end, target);
+        return remoteReader.read(offset, wanted, end, target);
     }
 
     /** Reads all of a range that is shorter than a block. False if nothing but whole blocks can be checked. */
-    private boolean readChecked(RemoteCopy copy, ByteRange range, ByteBuffer target) throws ObjectStoreException {
+    private boolean tryReadShortRange(RemoteCopy copy, ByteRange range, ByteBuffer target) throws ObjectStoreException {
         if (!node.remote().checksRanges(copy)) {
             return false;
         }
@@ -246,14 +246,14 @@ final class MetachunkReader implements TieredRead.Direct {
     @Override
     public void close() {
         closeLocal();
-        if (far != null) {
-            far.close();
-            far = null;
+        if (remoteReader != null) {
+            remoteReader.close();
+            remoteReader = null;
         }
     }
 
     /** Reads a metachunk from its target in whole blocks and lets no byte out before its block has been checked. */
-    private static final class RemoteBlocks implements AutoCloseable {
+    private static final class RemoteBlockReader implements AutoCloseable {
         private static final int BLOCK = BlockChecksums.BLOCK_BYTES;
 
         private final LocalNode node;
@@ -263,10 +263,10 @@ final class MetachunkReader implements TieredRead.Direct {
         /** The next block of the open stream, and its exclusive end block. */
         private int nextBlock;
         private int endBlock;
-        private @Nullable ByteBuffer held;
-        private int heldBlock = -1;
+        private @Nullable ByteBuffer cachedBytes;
+        private int cachedBlock = -1;
 
-        RemoteBlocks(LocalNode node, RemoteCopy copy, ChunkDigest expected) {
+        RemoteBlockReader(LocalNode node, RemoteCopy copy, ChunkDigest expected) {
             this.node = node;
             this.copy = copy;
             this.expected = expected;
@@ -278,27 +278,27 @@ final class MetachunkReader implements TieredRead.Direct {
             int from = (int) (offset % BLOCK);
             int length = lengthOf(block);
             // A caller that holds a read buffer must not wait for a second one.
-            if (from == 0 && block != heldBlock && Math.min(wanted, target.remaining()) >= length) {
+            if (from == 0 && block != cachedBlock && Math.min(wanted, target.remaining()) >= length) {
                 fillVerified(target.slice(target.position(), length), block, end);
                 target.position(target.position() + length);
                 return length;
             }
-            ByteBuffer bytes = hold(block, end);
+            ByteBuffer bytes = loadBlock(block, end);
             int read = Math.min(Math.min(wanted, bytes.limit() - from), target.remaining());
             target.put(bytes.slice(from, read));
             return read;
         }
 
-        private ByteBuffer hold(int block, long end) throws ObjectStoreException {
-            ByteBuffer buffer = held;
+        private ByteBuffer loadBlock(int block, long end) throws ObjectStoreException {
+            ByteBuffer buffer = cachedBytes;
             if (buffer == null) {
-                buffer = node.readBuffer();
-                held = buffer;
+                buffer = node.borrowReadBuffer();
+                cachedBytes = buffer;
             }
-            if (heldBlock != block) {
-                heldBlock = -1;
+            if (cachedBlock != block) {
+                cachedBlock = -1;
                 fillVerified(buffer, block, end);
-                heldBlock = block;
+                cachedBlock = block;
             }
             return buffer;
         }
@@ -306,7 +306,7 @@ final class MetachunkReader implements TieredRead.Direct {
         private void fillVerified(ByteBuffer buffer, int block, long end) throws ObjectStoreException {
             fill(buffer.clear().limit(lengthOf(block)), block, end);
             while (!expected.blocks().matches(block, buffer.flip())) {
-                if (open == null || !open.again(lengthOf(block))) {
+                if (open == null || !open.retryFromMirror(lengthOf(block))) {
                     throw new ObjectStoreException.Damaged(
                             "block " + block + " of " + describe() + " fails its CRC32C");
                 }
@@ -356,10 +356,10 @@ final class MetachunkReader implements TieredRead.Direct {
         @Override
         public void close() {
             closeStream();
-            ByteBuffer buffer = held;
+            ByteBuffer buffer = cachedBytes;
             if (buffer != null) {
-                held = null;
-                node.settings().readBuffers().give(buffer);
+                cachedBytes = null;
+                node.settings().readBuffers().release(buffer);
             }
         }
     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class MetachunkSequence implements AutoCloseable {
     private final LocalNode node;
     private final int metachunkBytes;
-    private final BodyWriter.Order order;
+    private final BodyWriter.WriteOptions options;
     private final PendingWrite write;
     private final ChunkVolume.Urgency urgency;
     private final Provenance provenance;
@@ -36,16 +36,16 @@ final class MetachunkSequence implements AutoCloseable {
     private int index;
     private long offset;
 
-    MetachunkSequence(LocalNode node, BodyWriter.Order order, PendingWrite write, OptionalLong size,
+    MetachunkSequence(LocalNode node, BodyWriter.WriteOptions options, PendingWrite write, OptionalLong size,
             ChunkVolume.Urgency urgency) {
         this.urgency = urgency;
         this.size = size.orElse(Long.MAX_VALUE);
-        Provenance sized = size.isPresent() ? order.provenance().withSize(size.getAsLong()) : order.provenance();
-        this.provenance = order.key().map(key -> sized.encrypted(write.key(), key.envelope().withNonces(key.nonce())))
+        Provenance sized = size.isPresent() ? options.provenance().withSize(size.getAsLong()) : options.provenance();
+        this.provenance = options.key().map(key -> sized.encrypted(write.key(), key.envelope().withNonces(key.nonce())))
                 .orElse(sized);
         this.node = node;
         metachunkBytes = node.settings().metachunkBytes();
-        this.order = order;
+        this.options = options;
         this.write = write;
     }
 
@@ -54,16 +54,16 @@ final class MetachunkSequence implements AutoCloseable {
     }
 
     /** Returns the maximum size of the next {@link #write}, which must not span two metachunks. */
-    int room() {
+    int remainingInMetachunk() {
         return metachunkBytes - (current == null ? 0 : current.length());
     }
 
     /** Writes the bytes and updates the body's checksums. */
-    void write(ByteBuffer bytes, RunningChecksums.Slices.Digest checksums) throws ObjectStoreException {
+    void write(ByteBuffer bytes, RunningChecksums.DigestFeeder.Digest checksums) throws ObjectStoreException {
         MetachunkWriter metachunk = current;
         if (metachunk == null) {
             // A short block is the last one.
-            metachunk = MetachunkWriter.open(node, order.policy().policy(),
+            metachunk = MetachunkWriter.open(node, options.policy().policy(),
                     bytes.remaining() < BlockChecksums.BLOCK_BYTES
                             ? bytes.remaining()
                             : Math.min(metachunkBytes, size - offset),
@@ -75,7 +75,7 @@ final class MetachunkSequence implements AutoCloseable {
             awaitSealed();
             write.stage();
             current = null;
-            sealing = SealBatch.start(node, metachunk, nextPlace(metachunk));
+            sealing = SealBatch.start(node, metachunk, nextDescriptor(metachunk));
         }
     }
 
@@ -85,8 +85,8 @@ final class MetachunkSequence implements AutoCloseable {
      * @throws ObjectStoreException.InsufficientStorage if no volume is writable, in which case the node rejects writes
      *     of any size
      */
-    void keepInline(ByteBuffer bytes, RunningChecksums.Slices.Digest checksums) throws ObjectStoreException {
-        write.requirePlaceable(order.policy());
+    void writeInline(ByteBuffer bytes, RunningChecksums.DigestFeeder.Digest checksums) throws ObjectStoreException {
+        write.requirePlaceable(options.policy());
         byte[] kept = new byte[bytes.remaining()];
         bytes.get(kept);
         checksums.update(kept, 0, kept.length);
@@ -104,20 +104,20 @@ final class MetachunkSequence implements AutoCloseable {
         awaitSealed();
         MetachunkWriter last = current;
         if (last != null) {
-            MetachunkWriter.Place place = nextPlace(last);
+            MetachunkWriter.MetachunkDescriptor descriptor = nextDescriptor(last);
             current = null;
-            write.sealLast(last, place);
+            write.sealLast(last, descriptor);
         }
     }
 
-    private MetachunkWriter.Place nextPlace(MetachunkWriter metachunk) {
+    private MetachunkWriter.MetachunkDescriptor nextDescriptor(MetachunkWriter metachunk) {
         ChunkOwner owner = new ChunkOwner(write.container().account(), write.container().name(),
                 write.container().ref(), write.key(), write.id());
-        MetachunkWriter.Place place = new MetachunkWriter.Place(owner, new ChunkPosition(order.part(), index),
-                order.policy().name(), offset, provenance);
+        MetachunkWriter.MetachunkDescriptor descriptor = new MetachunkWriter.MetachunkDescriptor(owner, new ChunkPosition(options.part(), index),
+                options.policy().name(), offset, provenance);
         index++;
         offset += metachunk.length();
-        return place;
+        return descriptor;
     }
 
     private void awaitSealed() throws ObjectStoreException {

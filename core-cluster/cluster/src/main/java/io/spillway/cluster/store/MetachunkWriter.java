@@ -40,42 +40,42 @@ final class MetachunkWriter implements AutoCloseable {
     private final LocalNode node;
     private final DataSecurity security;
     /** The policy's code, also if this write fell back to copies. */
-    private final Optional<ErasureCode> wanted;
+    private final Optional<ErasureCode> policyCode;
     /** The outputs that have not failed. */
-    private final List<Output> outputs = new ArrayList<>();
+    private final List<ChunkOutput> outputs = new ArrayList<>();
     private final ChunkDigester digester = new ChunkDigester();
-    private final RunningChecksums.Slices slices = new RunningChecksums.Slices();
+    private final RunningChecksums.DigestFeeder slices = new RunningChecksums.DigestFeeder();
     private @Nullable StripeEncoder<ObjectStoreException> encoder;
 
     /** Tracks the writer and the failure of one chunk file. */
-    private static final class Output {
+    private static final class ChunkOutput {
         private final int index;
         private final ChunkVolume volume;
         private ChunkReplica file;
         private Optional<ChunkWriter> writer = Optional.empty();
         private Optional<ChunkException> failure = Optional.empty();
 
-        Output(int index, ChunkVolume volume, ChunkId chunk) {
+        ChunkOutput(int index, ChunkVolume volume, ChunkId chunk) {
             this.index = index;
             this.volume = volume;
             this.file = new ChunkReplica(chunk, volume.node(), volume.id());
         }
 
-        void attempt(Step step) {
+        void attempt(OutputAction step) {
             try {
-                step.take(this);
+                step.apply(this);
             } catch (ChunkException e) {
                 failure = Optional.of(e);
             }
         }
     }
 
-    private interface Step {
-        void take(Output output) throws ChunkException;
+    private interface OutputAction {
+        void apply(ChunkOutput output) throws ChunkException;
     }
 
     /** The owner, position, policy and provenance that a metachunk is sealed with. */
-    record Place(ChunkOwner owner, ChunkPosition position, StoragePolicyName policy, long offset,
+    record MetachunkDescriptor(ChunkOwner owner, ChunkPosition position, StoragePolicyName policy, long offset,
             Provenance provenance) {}
 
     /**
@@ -85,9 +85,9 @@ final class MetachunkWriter implements AutoCloseable {
      */
     static MetachunkWriter open(LocalNode node, StoragePolicy named, long length, ChunkVolume.Urgency urgency)
             throws ObjectStoreException {
-        StoragePolicy copies = named.asCopies(node.conscience().nodes());
+        StoragePolicy copies = named.asCopies(node.conscience().nodeCount());
         StoragePolicy policy = node.directory().levels().current().isAtLeast(FormatLevel.V24)
-                ? named.forLength(length, node.conscience().nodes())
+                ? named.forLength(length, node.conscience().nodeCount())
                 : copies;
         Optional<ErasureCode> code = policy.security().code();
         Set<VolumeId> avoided = new HashSet<>();
@@ -95,7 +95,7 @@ final class MetachunkWriter implements AutoCloseable {
         // Each round avoids more volumes, until placement has too few.
         while (true) {
             List<ChunkVolume> volumes = mayEncode ? node.placement().choose(policy, avoided) : List.of();
-            boolean coded = mayEncode && node.placement().isEnough(policy.security(), volumes);
+            boolean coded = mayEncode && node.placement().hasWriteQuorum(policy.security(), volumes);
             MetachunkWriter metachunk = new MetachunkWriter(node, (coded ? policy : copies).security(), code);
             boolean begun = false;
             try {
@@ -114,10 +114,10 @@ final class MetachunkWriter implements AutoCloseable {
         }
     }
 
-    private MetachunkWriter(LocalNode node, DataSecurity security, Optional<ErasureCode> wanted) {
+    private MetachunkWriter(LocalNode node, DataSecurity security, Optional<ErasureCode> policyCode) {
         this.node = node;
         this.security = security;
-        this.wanted = wanted;
+        this.policyCode = policyCode;
     }
 
     private boolean begin(List<ChunkVolume> volumes, Set<VolumeId> avoided, ChunkVolume.Urgency urgency)
@@ -128,9 +128,9 @@ final class MetachunkWriter implements AutoCloseable {
 
         }
         volumes.forEach(volume -> outputs
-                .add(new Output(outputs.size(), volume, NewChunks.id(node.clock().millis(), node.random()))));
+                .add(new ChunkOutput(outputs.size(), volume, ChunkIdGenerator.nextId(node.clock().millis(), node.random()))));
         inParallel(output -> output.writer = Optional.of(output.volume.create(output.file.chunk(), urgency)));
-        List<Output> failed = removeFailed();
+        List<ChunkOutput> failed = removeFailed();
         failed.forEach(output -> avoided.add(output.volume.id()));
         return failed.isEmpty();
     }
@@ -140,10 +140,10 @@ final class MetachunkWriter implements AutoCloseable {
     }
 
     /** @param others further digests to update with the bytes */
-    void write(ByteBuffer bytes, RunningChecksums.Slices.Digest... others) throws ObjectStoreException {
-        RunningChecksums.Slices.Digest[] digests = Arrays.copyOf(others, others.length + 1);
+    void write(ByteBuffer bytes, RunningChecksums.DigestFeeder.Digest... others) throws ObjectStoreException {
+        RunningChecksums.DigestFeeder.Digest[] digests = Arrays.copyOf(others, others.length + 1);
         digests[others.length] = digester::update;
-        slices.pass(bytes, digests);
+        slices.feed(bytes, digests);
         if (encoder == null) {
             send(_ -> true, bytes);
         } else {
@@ -152,35 +152,35 @@ final class MetachunkWriter implements AutoCloseable {
     }
 
     /** Writes in turn: the bytes only enter a buffer of the disk or of a socket, and the transfers overlap from there. */
-    private void send(Predicate<Output> receives, ByteBuffer bytes) throws ObjectStoreException {
-        for (Output output : outputs) {
+    private void send(Predicate<ChunkOutput> receives, ByteBuffer bytes) throws ObjectStoreException {
+        for (ChunkOutput output : outputs) {
             if (receives.test(output)) {
                 output.attempt(_ -> output.writer.orElseThrow().write(bytes.duplicate()));
             }
         }
-        requireEnough();
+        requireWriteQuorum();
     }
 
     /** Makes all files durable, in parallel. If too many fail, none is kept. */
-    Metachunk seal(Place place) throws ObjectStoreException {
+    Metachunk seal(MetachunkDescriptor descriptor) throws ObjectStoreException {
         List<Fragment> fragments = encoder == null ? List.of() : encoder.finish();
         if (!fragments.isEmpty()) {
-            outputs.forEach(output -> output.file = output.file.as(fragments.get(output.index)));
+            outputs.forEach(output -> output.file = output.file.asFragment(fragments.get(output.index)));
         }
         ChunkDigest digest = digester.finish();
-        ChunkDescription description = new ChunkDescription(place.owner(), place.position(), place.policy(), digest,
-                place.provenance());
+        ChunkDescription description = new ChunkDescription(descriptor.owner(), descriptor.position(), descriptor.policy(), digest,
+                descriptor.provenance());
         List<ChunkReplica> all = outputs.stream().map(output -> output.file).toList();
         try {
             inParallel(output -> output.writer.orElseThrow().seal(description.of(output.file)));
-            requireEnough();
+            requireWriteQuorum();
         } catch (ObjectStoreException e) {
             // No metadata references these chunks yet, so they can be deleted now. The orphan sweep removes any
             // leftovers.
             new LocalReplicas(node.conscience()).delete(all);
             throw e;
         }
-        return new Metachunk(place.position().metachunk(), place.offset(), digest.length(),
+        return new Metachunk(descriptor.position().metachunk(), descriptor.offset(), digest.length(),
                 new BlockCrcs(digest.blocks().toBytes()), location(fragments));
     }
 
@@ -191,35 +191,35 @@ final class MetachunkWriter implements AutoCloseable {
         if (fragments.isEmpty()) {
             outputs.forEach(output -> files.add(output.file));
             files.addAll(Collections.nCopies(security.volumes() - files.size(), missing));
-            wanted.ifPresent(code -> files.add(missing.as(new Fragment(code, 0, List.of()))));
+            policyCode.ifPresent(code -> files.add(missing.asFragment(new Fragment(code, 0, List.of()))));
         } else {
-            fragments.forEach(fragment -> files.add(missing.as(fragment)));
+            fragments.forEach(fragment -> files.add(missing.asFragment(fragment)));
             outputs.forEach(output -> files.set(output.index, output.file));
         }
         return new Location.Local(files);
     }
 
-    private void inParallel(Step step) {
+    private void inParallel(OutputAction step) {
         List<CompletableFuture<Void>> others = outputs.stream().skip(1)
                 .map(output -> CompletableFuture.runAsync(() -> output.attempt(step), node.threads())).toList();
         outputs.getFirst().attempt(step);
         others.forEach(CompletableFuture::join);
     }
 
-    private void requireEnough() throws ObjectStoreException {
-        List<Output> failed = removeFailed();
+    private void requireWriteQuorum() throws ObjectStoreException {
+        List<ChunkOutput> failed = removeFailed();
         if (!failed.isEmpty()
-                && !node.placement().isEnough(security, outputs.stream().map(output -> output.volume).toList())) {
+                && !node.placement().hasWriteQuorum(security, outputs.stream().map(output -> output.volume).toList())) {
             // A caller that goes on must fail again, and never seal what is left.
             outputs.addAll(failed);
-            throw ChunkFailures.ofWrite(failed.getFirst().failure.orElseThrow());
+            throw ChunkFailures.toWriteError(failed.getFirst().failure.orElseThrow());
         }
         failed.forEach(output -> output.writer.ifPresent(ChunkWriter::close));
     }
 
-    private List<Output> removeFailed() {
-        List<Output> failed = new ArrayList<>();
-        for (Output output : outputs) {
+    private List<ChunkOutput> removeFailed() {
+        List<ChunkOutput> failed = new ArrayList<>();
+        for (ChunkOutput output : outputs) {
             if (output.failure.isPresent()) {
                 failed.add(output);
                 ChunkFailures.report(node.conscience(), output.volume.id(), output.failure.get());

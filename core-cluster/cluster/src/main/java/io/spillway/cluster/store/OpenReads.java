@@ -28,11 +28,11 @@ public final class OpenReads {
      * Returns the chunk files that readers may still open, with their metachunk lengths. Any other file that was
      * unreferenced before this call will never be opened again.
      */
-    public Map<ChunkReplica, Long> files() {
+    public Map<ChunkReplica, Long> pinnedFiles() {
         Map<ChunkReplica, Long> files = new HashMap<>();
         for (StoredContent content : open) {
-            for (Metachunk metachunk : content.mayOpen()) {
-                LocalReplicas.of(metachunk.location()).forEach(file -> files.put(file.file(), metachunk.length()));
+            for (Metachunk metachunk : content.pinnedMetachunks()) {
+                LocalReplicas.of(metachunk.location()).forEach(file -> files.put(file.withoutFragment(), metachunk.length()));
             }
         }
         return files;

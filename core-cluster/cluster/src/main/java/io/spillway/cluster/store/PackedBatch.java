@@ -68,8 +68,8 @@ final class PackedBatch implements ObjectImports.Batch {
     public void add(PutRequest request, SourceHistory history, ObjectSource source)
             throws ObjectStoreException, IOException {
         if (!request.container().equals(container.name()) || !request.condition().equals(WriteCondition.IF_ABSENT)
-                || !request.lock().equals(ObjectLock.NONE) || !request.checksums().isEmpty()
-                || !history.partSizes().isEmpty() || !source.expected().isEmpty()) {
+                || !request.changeLock().equals(ObjectLock.NONE) || !request.checksums().isEmpty()
+                || !history.partSizes().isEmpty() || !source.expectedChecksums().isEmpty()) {
             throw new IllegalArgumentException("a pack takes new keys of one bucket without locks, parts or checksums");
         }
         StoragePolicyName policy = node.choosePolicy(container, request.storagePolicy()).name();
@@ -92,7 +92,7 @@ final class PackedBatch implements ObjectImports.Batch {
         appended.add(new Appended(version, head, new BlockCrcs(crcs), history));
     }
 
-    private static InputStream asStream(ObjectSource source, RunningChecksums.Slices.Digest digest) {
+    private static InputStream asStream(ObjectSource source, RunningChecksums.DigestFeeder.Digest digest) {
         return new BulkInput() {
             @Override
             public int read(byte[] into, int offset, int length) throws IOException {
@@ -127,8 +127,8 @@ final class PackedBatch implements ObjectImports.Batch {
         if (outcome instanceof Outcome.Refused(Refusal.TooLarge _) && objects.size() > 1) {
             commitRange(uploaded, from, from + objects.size() / 2);
             commitRange(uploaded, from + objects.size() / 2, to);
-        } else if (!PendingWrite.isRefusedForGood(outcome)) {
-            List<Outcome> each = ((Outcome.Each) Proposals.applied(outcome, Subject.of(container.name()))).outcomes();
+        } else if (!PendingWrite.isPermanentlyRefused(outcome)) {
+            List<Outcome> each = ((Outcome.Each) Proposals.requireApplied(outcome, CommandSubject.of(container.name()))).outcomes();
             IntStream.range(0, each.size()).filter(i -> each.get(i) instanceof Outcome.Written)
                     .forEach(i -> stored.add(objects.get(i).head().key()));
         }

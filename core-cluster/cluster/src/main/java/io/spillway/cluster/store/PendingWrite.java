@@ -39,7 +39,7 @@ final class PendingWrite implements AutoCloseable {
     private final WriteId id;
     private final ObjectKey key;
     private final List<Metachunk> unstaged = new ArrayList<>();
-    private final List<Metachunk> all = new ArrayList<>();
+    private final List<Metachunk> metachunks = new ArrayList<>();
     private @Nullable SealBatch batch;
     private @Nullable CompletableFuture<Metachunk> sealing;
     private Set<StoragePolicyName> placeable = Set.of();
@@ -69,7 +69,7 @@ final class PendingWrite implements AutoCloseable {
     /** Takes ownership of a metachunk whose chunk files are durable. */
     void add(Metachunk metachunk) {
         unstaged.add(metachunk);
-        all.add(metachunk);
+        metachunks.add(metachunk);
     }
 
     /**
@@ -83,20 +83,20 @@ final class PendingWrite implements AutoCloseable {
     }
 
     /** Throws unless enough volumes take writes. */
-    void requirePlaceable(StoragePolicies.Chosen policy) throws ObjectStoreException {
+    void requirePlaceable(StoragePolicies.NamedPolicy policy) throws ObjectStoreException {
         if (!placeable.contains(policy.name())) {
-            node.placement().place(policy.policy().asCopies(node.conscience().nodes()), Set.of());
+            node.placement().place(policy.policy().asCopies(node.conscience().nodeCount()), Set.of());
         }
     }
 
     /** Seals and adds the last metachunk, and closes its writer. */
-    void sealLast(MetachunkWriter writer, MetachunkWriter.Place place) throws ObjectStoreException {
+    void sealLast(MetachunkWriter writer, MetachunkWriter.MetachunkDescriptor descriptor) throws ObjectStoreException {
         if (batch != null) {
-            sealing = batch.seal(writer, place);
+            sealing = batch.seal(writer, descriptor);
             return;
         }
         try (writer) {
-            add(writer.seal(place));
+            add(writer.seal(descriptor));
         }
     }
 
@@ -114,7 +114,7 @@ final class PendingWrite implements AutoCloseable {
 
     /** Returns all added metachunks, staged or not. */
     List<Metachunk> metachunks() {
-        return List.copyOf(all);
+        return List.copyOf(metachunks);
     }
 
     /** Records the metachunks so far in the directory, before more are written. */
@@ -125,18 +125,18 @@ final class PendingWrite implements AutoCloseable {
         if (!begun) {
             // Set the flag first, so that close abandons the write even if the outcome is unknown.
             begun = true;
-            record(new ObjectCommand.BeginWrite(container.ref(), id, key));
+            applyCommand(new ObjectCommand.BeginWrite(container.ref(), id, key));
         }
-        record(new ObjectCommand.StageMetachunks(container.ref(), id, unstaged));
+        applyCommand(new ObjectCommand.StageMetachunks(container.ref(), id, unstaged));
         unstaged.clear();
     }
 
-    private void record(ContainerCommand command) throws ObjectStoreException {
+    private void applyCommand(ContainerCommand command) throws ObjectStoreException {
         node.proposals().apply(context, command, subject());
     }
 
-    private Subject subject() {
-        return Subject.of(container.name(), key, WriteCondition.ALWAYS);
+    private CommandSubject subject() {
+        return CommandSubject.of(container.name(), key, WriteCondition.ALWAYS);
     }
 
     /** Returns the metachunks that the commit must include. */
@@ -148,11 +148,11 @@ final class PendingWrite implements AutoCloseable {
      * Commits the write, handing its chunk files to the directory unless the commit is definitely refused. The files
      * are kept after any other failure, since the log entry may still be applied.
      */
-    Outcome.Applied commit(Origin.Way way, ContainerCommand command, Subject subject) throws ObjectStoreException {
+    Outcome.Applied commit(Origin.Way way, ContainerCommand command, CommandSubject subject) throws ObjectStoreException {
         beginCommit();
         Outcome outcome = node.proposals().propose(context, way, command);
         endCommit(outcome);
-        return Proposals.applied(outcome, subject);
+        return Proposals.requireApplied(outcome, subject);
     }
 
     /** Keeps the chunk files from now on, because a command that names them may be applied. */
@@ -161,14 +161,14 @@ final class PendingWrite implements AutoCloseable {
     }
 
     void endCommit(Outcome outcome) {
-        settled = !isRefusedForGood(outcome);
+        settled = !isPermanentlyRefused(outcome);
     }
 
     /**
      * Returns whether the commit can never apply. A refusal by a damaged database is not final, since log replay may
      * apply the commit after repair.
      */
-    static boolean isRefusedForGood(Outcome outcome) {
+    static boolean isPermanentlyRefused(Outcome outcome) {
         return outcome instanceof Outcome.Refused(Refusal refusal) && !(refusal instanceof Refusal.Damaged)
                 && !(refusal instanceof Refusal.WriteCommitted);
     }
@@ -190,7 +190,7 @@ final class PendingWrite implements AutoCloseable {
             return;
         }
         List<ChunkReplica> left = new LocalReplicas(node.conscience())
-                .delete(all.stream().flatMap(metachunk -> LocalReplicas.of(metachunk.location()).stream()).toList());
+                .delete(metachunks.stream().flatMap(metachunk -> LocalReplicas.of(metachunk.location()).stream()).toList());
         if (!left.isEmpty()) {
             LOG.warn("Chunks {} of an aborted write remain until the orphan sweep", left);
         }

@@ -17,7 +17,7 @@ import io.spillway.cluster.directory.Outcome;
 /** Proposes log commands within a request's deadline, and translates their outcomes. */
 final class Proposals {
     /** A proposal gets this long even near the deadline, since most finish sooner. */
-    private static final Duration LEAST = Duration.ofSeconds(1);
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(1);
 
     private final Directory directory;
     private final InstantSource clock;
@@ -41,34 +41,34 @@ final class Proposals {
                         .map(address -> new Origin.Request(context.requestId(), address))
                 : Optional.empty();
         return directory.propose(directory.newOperation(), new Origin(by, way, request), command,
-                patience(context.deadline()));
+                timeoutFor(context.deadline()));
     }
 
-    private Duration patience(Instant deadline) {
+    private Duration timeoutFor(Instant deadline) {
         Instant now = clock.instant();
-        if (deadline.isAfter(now.plus(Directory.PATIENCE))) {
-            return Directory.PATIENCE;
+        if (deadline.isAfter(now.plus(Directory.PROPOSAL_TIMEOUT))) {
+            return Directory.PROPOSAL_TIMEOUT;
         }
         Duration left = Duration.between(now, deadline);
-        return left.compareTo(LEAST) < 0 ? LEAST : left;
+        return left.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : left;
     }
 
     /** @throws ObjectStoreException.OutcomeUnknown if the proposal timed out */
-    Outcome.Applied apply(RequestContext context, Command command, Subject subject) throws ObjectStoreException {
-        return applied(propose(context, command), subject);
+    Outcome.Applied apply(RequestContext context, Command command, CommandSubject subject) throws ObjectStoreException {
+        return requireApplied(propose(context, command), subject);
     }
 
-    static Outcome.Applied applied(Outcome outcome, Subject subject) throws ObjectStoreException {
+    static Outcome.Applied requireApplied(Outcome outcome, CommandSubject subject) throws ObjectStoreException {
         return switch (outcome) {
             case Outcome.Applied applied -> applied;
-            case Outcome.Refused refused -> throw subject.refused(refused.refusal());
+            case Outcome.Refused refused -> throw subject.toException(refused.refusal());
             case Outcome.Unknown unknown -> throw new ObjectStoreException.OutcomeUnknown(
                     "the write to " + subject.container() + subject.key().map(key -> "/" + key).orElse("")
                             + " was not confirmed in time (" + unknown.reason() + "); check whether it succeeded before you retry");
         };
     }
 
-    static Outcome.Written written(Outcome.Applied applied) {
+    static Outcome.Written requireWritten(Outcome.Applied applied) {
         if (applied instanceof Outcome.Written written) {
             return written;
         }

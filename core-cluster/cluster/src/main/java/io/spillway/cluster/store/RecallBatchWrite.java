@@ -45,7 +45,7 @@ final class RecallBatchWrite implements LocalChunks.BatchWrite {
         this.container = container;
         this.seals = new SealBatch(node);
         for (Generation version : versions) {
-            node.directory().kept(container.ref(), version.key(), version.version())
+            node.directory().findIncludingExpired(container.ref(), version.key(), version.version())
                     .ifPresent(found -> heads.put(version, found.head()));
         }
     }
@@ -59,7 +59,7 @@ final class RecallBatchWrite implements LocalChunks.BatchWrite {
         }
         String write = WriteId.of(node.newVersion()).value();
         try {
-            StoragePolicies.Chosen policy = node.storagePolicy(container.name(), head.storagePolicy());
+            StoragePolicies.NamedPolicy policy = node.storagePolicy(container.name(), head.storagePolicy());
             if (node.storesInline(policy.policy(), length)) {
                 byte[] checksums = copyVerified(version, bytes, length, Optional.empty());
                 pending.add(CompletableFuture.completedFuture(new Transitions.LocalCopy(intent, write, length,
@@ -68,7 +68,7 @@ final class RecallBatchWrite implements LocalChunks.BatchWrite {
             }
             var owner = new ChunkOwner(container.account(), container.name(), container.ref(), version.key(),
                     new WriteId(write));
-            var place = new MetachunkWriter.Place(owner, new ChunkPosition(0, 0), policy.name(), 0, Provenance
+            var descriptor = new MetachunkWriter.MetachunkDescriptor(owner, new ChunkPosition(0, 0), policy.name(), 0, Provenance
                     .of(version.version()).withSize(head.storedSize()).ofStored(version.key(), head.attributes()));
             MetachunkWriter writer = MetachunkWriter.open(node, policy.policy(), length, ChunkVolume.Urgency.BULK);
             try {
@@ -77,7 +77,7 @@ final class RecallBatchWrite implements LocalChunks.BatchWrite {
                 writer.close();
                 throw e;
             }
-            pending.add(seals.seal(writer, place).thenApply(sealed -> new Transitions.LocalCopy(intent, write,
+            pending.add(seals.seal(writer, descriptor).thenApply(sealed -> new Transitions.LocalCopy(intent, write,
                     sealed.length(), sealed.blocks().bytes(), sealed.location())));
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);

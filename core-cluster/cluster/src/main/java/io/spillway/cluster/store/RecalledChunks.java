@@ -45,11 +45,11 @@ import io.spillway.cluster.placement.StoragePolicies;
 public final class RecalledChunks implements LocalChunks {
     /** Covers most small objects whole, and keeps the check of a large one to a sixty-fourth of its bytes. */
     private static final int SAMPLE_BYTES = 1 << 20;
-    private static final int PAGE = 64;
+    private static final int PAGE_SIZE = 64;
     private static final RequestContext CONTEXT = new RequestContext(new Principal.SystemPrincipal("recall"), "recall",
             Instant.MAX);
 
-    private static final RemoteChunks NOWHERE = (copy, _) -> {
+    private static final RemoteChunks NO_REMOTE_READS = (copy, _) -> {
         throw new ObjectStoreException.Damaged("no local replica is readable, and the copy in target " + copy.target()
                 + " does not count");
     };
@@ -69,12 +69,12 @@ public final class RecalledChunks implements LocalChunks {
     }
 
     @Override
-    public boolean holds(ContainerRef container, Generation generation) throws ObjectStoreException {
+    public boolean isIntact(ContainerRef container, Generation generation) throws ObjectStoreException {
         ContainerEntry entry = container(container);
         ObjectStat stat = version(entry, generation).stat(entry.name());
-        ByteBuffer buffer = node.writeBuffer();
-        try (StoredContent content = StoredContent.open(node.reading(NOWHERE), container, stat)
-                .orElseThrow(() -> gone(entry, generation))) {
+        ByteBuffer buffer = node.borrowWriteBuffer();
+        try (StoredContent content = StoredContent.open(node.withRemote(NO_REMOTE_READS), container, stat)
+                .orElseThrow(() -> noSuchVersion(entry, generation))) {
             while (content.read(buffer.clear()) >= 0) {
                 // Each block is checked as it is read.
             }
@@ -82,7 +82,7 @@ public final class RecalledChunks implements LocalChunks {
         } catch (ObjectStoreException.Damaged _) {
             return false;
         } finally {
-            node.settings().writeBuffers().give(buffer);
+            node.settings().writeBuffers().release(buffer);
         }
     }
 
@@ -93,7 +93,7 @@ public final class RecalledChunks implements LocalChunks {
         }
         try {
             Map<Generation, byte[]> found = new HashMap<>();
-            var rows = directory.only(container, versions.stream().map(Generation::version).toList()).iterator();
+            var rows = directory.singleMetachunks(container, versions.stream().map(Generation::version).toList()).iterator();
             versions.forEach(version -> rows.next().flatMap(this::read).ifPresent(bytes -> found.put(version, bytes)));
             return found;
         } catch (ObjectStoreException _) {
@@ -112,7 +112,7 @@ public final class RecalledChunks implements LocalChunks {
         long offset = 0;
         List<Metachunk> page;
         do {
-            page = directory.metachunks(container, generation.version(), offset, PAGE);
+            page = directory.metachunks(container, generation.version(), offset, PAGE_SIZE);
             for (Metachunk metachunk : page) {
                 try {
                     var _ = readStart(metachunk, Math.min(metachunk.length(), SAMPLE_BYTES));
@@ -121,13 +121,13 @@ public final class RecalledChunks implements LocalChunks {
                 }
                 offset = metachunk.offset() + metachunk.length();
             }
-        } while (page.size() == PAGE);
+        } while (page.size() == PAGE_SIZE);
         return true;
     }
 
     private byte[] readStart(Metachunk metachunk, long length) throws ObjectStoreException {
         ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(length));
-        try (MetachunkReader reader = new MetachunkReader(node.reading(NOWHERE), metachunk, ChunkVolume::openOnce)) {
+        try (MetachunkReader reader = new MetachunkReader(node.withRemote(NO_REMOTE_READS), metachunk, ChunkVolume::openUncached)) {
             while (bytes.hasRemaining()) {
                 int _ = reader.read(bytes.position(), bytes.remaining(), bytes.limit(), bytes);
             }
@@ -146,12 +146,12 @@ public final class RecalledChunks implements LocalChunks {
 
     @Override
     public boolean isLost(ContainerRef container, Generation generation) throws ObjectStoreException {
-        return any(container, generation, node.conscience()::isLost);
+        return anyLocationMatches(container, generation, node.conscience()::isLost);
     }
 
     @Override
-    public boolean lacks(ContainerRef container, Generation generation) throws ObjectStoreException {
-        return any(container, generation,
+    public boolean needsRefetch(ContainerRef container, Generation generation) throws ObjectStoreException {
+        return anyLocationMatches(container, generation,
                 location -> location instanceof Location.Both both && node.conscience().isLost(both.near()));
     }
 
@@ -171,13 +171,13 @@ public final class RecalledChunks implements LocalChunks {
             throws ObjectStoreException {
         Map<VersionId, LocalChunks.Fault> faults = new HashMap<>();
         Set<String> scrubbed = damaged.get();
-        for (List<Generation> page : versions.stream().gather(Gatherers.windowFixed(PAGE)).toList()) {
-            var rows = directory.only(container, page.stream().map(Generation::version).toList()).iterator();
+        for (List<Generation> page : versions.stream().gather(Gatherers.windowFixed(PAGE_SIZE)).toList()) {
+            var rows = directory.singleMetachunks(container, page.stream().map(Generation::version).toList()).iterator();
             for (Generation version : page) {
                 Optional<Metachunk> only = rows.next();
                 if (scrubbed.contains(version.version().value())) {
                     faults.put(version.version(), LocalChunks.Fault.DAMAGED);
-                } else if (only.isPresent() ? isGone(only.get().location()) : any(container, version, this::isGone)) {
+                } else if (only.isPresent() ? isGone(only.get().location()) : anyLocationMatches(container, version, this::isGone)) {
                     faults.put(version.version(), LocalChunks.Fault.GONE);
                 }
             }
@@ -191,13 +191,13 @@ public final class RecalledChunks implements LocalChunks {
                 || (near instanceof Location.Local(var replicas) && node.conscience().areAllLost(replicas));
     }
 
-    private boolean any(ContainerRef container, Generation generation, Predicate<Location> test)
+    private boolean anyLocationMatches(ContainerRef container, Generation generation, Predicate<Location> test)
             throws ObjectStoreException {
         long offset = 0;
         while (true) {
-            List<Metachunk> page = directory.metachunks(container, generation.version(), offset, PAGE);
+            List<Metachunk> page = directory.metachunks(container, generation.version(), offset, PAGE_SIZE);
             boolean found = page.stream().map(Metachunk::location).anyMatch(test);
-            if (found || page.size() < PAGE) {
+            if (found || page.size() < PAGE_SIZE) {
                 return found;
             }
             offset = page.getLast().offset() + page.getLast().length();
@@ -205,12 +205,12 @@ public final class RecalledChunks implements LocalChunks {
     }
 
     @Override
-    public String begin(ContainerRef container, Generation generation) throws ObjectStoreException {
+    public String beginWrite(ContainerRef container, Generation generation) throws ObjectStoreException {
         ContainerEntry entry = container(container);
         version(entry, generation);
         WriteId write = WriteId.of(node.newVersion());
         node.proposals().apply(CONTEXT, new ObjectCommand.BeginWrite(container, write, generation.key()),
-                Subject.of(entry.name(), generation.key(), WriteCondition.ALWAYS));
+                CommandSubject.of(entry.name(), generation.key(), WriteCondition.ALWAYS));
         return write.value();
     }
 
@@ -227,20 +227,20 @@ public final class RecalledChunks implements LocalChunks {
         WriteId write = new WriteId(writeId);
         Metachunk stored = write(entry, generation, write, metachunk, bytes);
         node.proposals().apply(CONTEXT, new ObjectCommand.StageMetachunks(container, write, List.of(stored)),
-                Subject.of(entry.name(), generation.key(), WriteCondition.ALWAYS));
+                CommandSubject.of(entry.name(), generation.key(), WriteCondition.ALWAYS));
     }
 
     private Metachunk write(ContainerEntry entry, Generation generation, WriteId write, int metachunk,
             ObjectSource bytes) throws ObjectStoreException, IOException {
         ObjectVersion version = version(entry, generation);
-        Metachunk known = find(entry, generation, metachunk);
-        StoragePolicies.Chosen policy = node.storagePolicy(entry.name(), version.head().storagePolicy());
+        Metachunk known = findMetachunk(entry, generation, metachunk);
+        StoragePolicies.NamedPolicy policy = node.storagePolicy(entry.name(), version.head().storagePolicy());
         ChunkOwner owner = new ChunkOwner(entry.account(), entry.name(), entry.ref(), generation.key(), write);
         try (MetachunkWriter writer = MetachunkWriter.open(node, policy.policy(), known.length(),
                 ChunkVolume.Urgency.BULK)) {
             copy(bytes, writer, known.length());
             Metachunk stored = writer.seal(
-                    new MetachunkWriter.Place(owner, new ChunkPosition(0, metachunk), policy.name(), known.offset(),
+                    new MetachunkWriter.MetachunkDescriptor(owner, new ChunkPosition(0, metachunk), policy.name(), known.offset(),
                             Provenance.of(generation.version()).withSize(version.head().storedSize()).ofStored(
                                     generation.key(),
                                     version.head().attributes())));
@@ -255,7 +255,7 @@ public final class RecalledChunks implements LocalChunks {
 
     private void copy(ObjectSource bytes, MetachunkWriter writer, long length)
             throws ObjectStoreException, IOException {
-        ByteBuffer buffer = node.writeBuffer();
+        ByteBuffer buffer = node.borrowWriteBuffer();
         try {
             while (bytes.read(buffer.clear()) >= 0) {
                 buffer.flip();
@@ -266,7 +266,7 @@ public final class RecalledChunks implements LocalChunks {
                 writer.write(buffer);
             }
         } finally {
-            node.settings().writeBuffers().give(buffer);
+            node.settings().writeBuffers().release(buffer);
         }
     }
 
@@ -276,19 +276,19 @@ public final class RecalledChunks implements LocalChunks {
     }
 
     private ObjectVersion version(ContainerEntry container, Generation generation) throws ObjectStoreException {
-        return directory.kept(container.ref(), generation.key(), generation.version())
+        return directory.findIncludingExpired(container.ref(), generation.key(), generation.version())
                 .filter(version -> version.head().size() == generation.length()
                         && version.digest().equals(generation.digest()))
-                .orElseThrow(() -> gone(container, generation));
+                .orElseThrow(() -> noSuchVersion(container, generation));
     }
 
-    private static ObjectStoreException gone(ContainerEntry container, Generation generation) {
+    private static ObjectStoreException noSuchVersion(ContainerEntry container, Generation generation) {
         return new ObjectStoreException.NoSuchVersion(
                 new ObjectRef(container.name(), generation.key(), Optional.of(generation.version())));
     }
 
     /** Finds a metachunk's row. Equal lengths allow a direct lookup; multipart objects may need a scan. */
-    private Metachunk find(ContainerEntry container, Generation generation, int index) throws ObjectStoreException {
+    private Metachunk findMetachunk(ContainerEntry container, Generation generation, int index) throws ObjectStoreException {
         List<Metachunk> page = directory.metachunks(container.ref(), generation.version(), 0, 1);
         if (!page.isEmpty() && index > 0) {
             page = directory.metachunks(container.ref(), generation.version(), index * page.getFirst().length(), 1);
@@ -303,9 +303,9 @@ public final class RecalledChunks implements LocalChunks {
         long size = version(container, generation).head().storedSize();
         long offset = 0;
         while (offset < size) {
-            List<Metachunk> page = directory.metachunks(container.ref(), generation.version(), offset, PAGE);
+            List<Metachunk> page = directory.metachunks(container.ref(), generation.version(), offset, PAGE_SIZE);
             if (page.isEmpty()) {
-                throw gone(container, generation);
+                throw noSuchVersion(container, generation);
             }
             for (Metachunk metachunk : page) {
                 if (metachunk.index() == index) {

@@ -16,7 +16,7 @@ import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ArchivedObjects.Restoration;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.state.TypedTable;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RestoreEvents {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreEvents.class);
-    private static final RowCodec<Request> ROWS = RowLayout.RESTORE_EVENT.ofFields(
+    private static final RowCodec<Request> ROW_PREFIX = RowLayout.RESTORE_EVENT.ofFields(
             (_, row) -> new Request(row.time("requested"), new ObjectKey(row.text("key"))),
             request -> List.of(request.time, request.key.value()));
     /** Each pass loads and checks every pending restore. */
@@ -49,14 +49,14 @@ public final class RestoreEvents {
 
     private record Request(Instant time, ObjectKey key) {}
 
-    public RestoreEvents(LocalNode node, KeptTexts texts) {
+    public RestoreEvents(LocalNode node, StateStore texts) {
         this.node = node;
-        this.requests = ROWS.in(texts);
+        this.requests = ROW_PREFIX.in(texts);
     }
 
     /** Call it before the target is asked, since a restore costs money. Concurrent requests may pass the limit by their number. */
     void requireCapacity(ContainerEntry bucket, ObjectVersion version) throws ObjectStoreException {
-        if (waiting.get() >= MAX_WAITING && isWanted(bucket, version, ObjectEvent.RESTORED)
+        if (waiting.get() >= MAX_WAITING && hasMatchingRule(bucket, version, ObjectEvent.RESTORED)
                 && !requests.contains(row(bucket, version))) {
             throw new ObjectStoreException.Unavailable(
                     MAX_WAITING + " restores wait for their completion event; repeat the request when some are done",
@@ -65,14 +65,14 @@ public final class RestoreEvents {
     }
 
     /** Records a restore request, after the target has accepted it. */
-    void requested(RequestContext context, ContainerEntry bucket, ObjectVersion version) throws ObjectStoreException {
-        if (isWanted(bucket, version, ObjectEvent.RESTORING)) {
+    void recordRequest(RequestContext context, ContainerEntry bucket, ObjectVersion version) throws ObjectStoreException {
+        if (hasMatchingRule(bucket, version, ObjectEvent.RESTORING)) {
             Outcome.Applied _ = node.proposals()
                     .propose(context,
                             new TieringCommand.NoteRestore(bucket.ref(), version.key(), version.version(), false))
                     .applied();
         }
-        if (isWanted(bucket, version, ObjectEvent.RESTORED)) {
+        if (hasMatchingRule(bucket, version, ObjectEvent.RESTORED)) {
             String row = row(bucket, version);
             boolean isNew = !requests.contains(row);
             requests.put(row, new Request(node.clock().instant(), version.key()));
@@ -86,7 +86,7 @@ public final class RestoreEvents {
         return bucket.name() + "/" + bucket.ref().value() + "/" + version.version().value();
     }
 
-    private boolean isWanted(ContainerEntry bucket, ObjectVersion version, ObjectEvent event)
+    private boolean hasMatchingRule(ContainerEntry bucket, ObjectVersion version, ObjectEvent event)
             throws ObjectStoreException {
         return node.directory().levels().current().isAtLeast(FormatLevel.V25)
                 && node.directory().notifications(bucket.ref()).stream()
@@ -94,14 +94,14 @@ public final class RestoreEvents {
     }
 
     /** Raises the event of each restore that is complete, at least once. Run it on the leader. */
-    public synchronized void announce() {
+    public synchronized void announceCompleted() {
         Map<String, Request> rows = requests.all();
         waiting.set(rows.size());
         rows.forEach((name, request) -> {
             String key = request.key.value();
             String[] words = name.split("/", -1);
             try {
-                if (isOver(new ContainerRef(words[1]), request.key, new VersionId(words[2]), request.time)) {
+                if (finishIfDone(new ContainerRef(words[1]), request.key, new VersionId(words[2]), request.time)) {
                     requests.delete(name);
                 }
             } catch (ObjectStoreException e) {
@@ -111,12 +111,12 @@ public final class RestoreEvents {
     }
 
     /** Refreshes the pending count, so that followers enforce the limit too. */
-    public void count() {
+    public void refreshPendingCount() {
         waiting.set(requests.ids().size());
     }
 
     /** A version that was deleted meanwhile has no event, and a recall raises its own. */
-    private boolean isOver(ContainerRef bucket, ObjectKey key, VersionId version, Instant requested)
+    private boolean finishIfDone(ContainerRef bucket, ObjectKey key, VersionId version, Instant requested)
             throws ObjectStoreException {
         if (node.directory().findContainer(bucket).isEmpty()) {
             return true;

@@ -32,8 +32,8 @@ final class RunningChecksums {
      * Feeds one body to several digests in slices that fit the L1 cache, so that the buffer is read only once. Not
      * thread-safe.
      */
-    static final class Slices {
-        private static final int BYTES = 16 << 10;
+    static final class DigestFeeder {
+        private static final int SLICE_BYTES = 16 << 10;
 
         private byte[] slice = new byte[0];
 
@@ -43,10 +43,10 @@ final class RunningChecksums {
         }
 
         /** Updates the digests with the buffer's remaining bytes, without moving its position. */
-        void pass(ByteBuffer bytes, Digest... digests) {
+        void feed(ByteBuffer bytes, Digest... digests) {
             ByteBuffer rest = bytes.duplicate();
-            if (slice.length < Math.min(BYTES, rest.remaining())) {
-                slice = new byte[Math.min(BYTES, rest.remaining())];
+            if (slice.length < Math.min(SLICE_BYTES, rest.remaining())) {
+                slice = new byte[Math.min(SLICE_BYTES, rest.remaining())];
             }
             while (rest.hasRemaining()) {
                 int length = Math.min(slice.length, rest.remaining());

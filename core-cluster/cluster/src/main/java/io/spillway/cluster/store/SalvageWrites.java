@@ -49,10 +49,10 @@ public record SalvageWrites(LocalNode node) {
             WriteCondition condition,
             ObjectSource bytes, Supplier<String> etag) throws ObjectStoreException, IOException {
         RequestContext context = context();
-        StoragePolicies.Chosen policy = node.storagePolicy(bucket.name(), head.storagePolicy());
+        StoragePolicies.NamedPolicy policy = node.storagePolicy(bucket.name(), head.storagePolicy());
         try (PendingWrite write = new PendingWrite(node, context, bucket, WriteId.of(node.newVersion()), head.key())) {
-            BodyWriter.Body _ = new BodyWriter(node).write(context, bytes,
-                    new BodyWriter.Order(policy, 0, Set.of(), Long.MAX_VALUE,
+            BodyWriter.StoredBody _ = new BodyWriter(node).write(context, bytes,
+                    new BodyWriter.WriteOptions(policy, 0, Set.of(), Long.MAX_VALUE,
                             Provenance.of(version).ofStored(head.key(), head.attributes()), Optional.empty()),
                     write);
             var stored = new ObjectHead(head.key(), head.size(), etag.get(), head.attributes(), head.tags(),
@@ -63,15 +63,15 @@ public record SalvageWrites(LocalNode node) {
                             new ObjectCommand.CommitObject(bucket.ref(), write.id(), version, stored,
                                     write.unstaged(), condition, node.settings().graces()),
                             modified),
-                    Subject.of(bucket.name(), head.key(), condition));
+                    CommandSubject.of(bucket.name(), head.key(), condition));
         }
     }
 
-    public void mark(ContainerEntry bucket, ObjectKey key, VersionId marker, Instant modified, WriteCondition condition)
+    public void putDeleteMarker(ContainerEntry bucket, ObjectKey key, VersionId marker, Instant modified, WriteCondition condition)
             throws ObjectStoreException {
         node.proposals().apply(context(),
                 new ObjectCommand.ImportMarker(bucket.ref(), key, marker, modified, condition,
                         node.settings().graces()),
-                Subject.of(bucket.name(), key, condition));
+                CommandSubject.of(bucket.name(), key, condition));
     }
 }

@@ -7,7 +7,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.StateKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 public final class ScannerKeys {
     private static final Logger LOG = LoggerFactory.getLogger(ScannerKeys.class);
 
-    private final KeptTexts texts;
+    private final StateStore texts;
     private final FormatLevels levels;
     private final Supplier<Object> stamp;
     private volatile Cached cached = new Cached(new Object(), Set.of());
@@ -24,7 +24,7 @@ public final class ScannerKeys {
     private record Cached(Object stamp, Set<String> ids) {}
 
     /** @param stamp is replaced whenever a setting has changed, on any node */
-    public ScannerKeys(KeptTexts texts, FormatLevels levels, Supplier<Object> stamp) {
+    public ScannerKeys(StateStore texts, FormatLevels levels, Supplier<Object> stamp) {
         this.stamp = stamp;
         this.texts = texts;
         this.levels = levels;
@@ -32,12 +32,12 @@ public final class ScannerKeys {
 
     public void mark(AccountName account, String id) throws ObjectStoreException {
         levels.require(FormatLevel.V25, "marking a key as a scanner");
-        texts.keep(row(account, id), id);
+        texts.save(row(account, id), id);
     }
 
     public void unmark(AccountName account, String id) throws ObjectStoreException {
         if (isMarked(account, id)) {
-            texts.forget(row(account, id));
+            texts.delete(row(account, id));
         }
     }
 
@@ -51,7 +51,7 @@ public final class ScannerKeys {
         Cached known = cached;
         if (!known.stamp().equals(now)) {
             try {
-                known = new Cached(now, Set.copyOf(texts.all(StateKind.SCANNER_KEYS.prefix()).values()));
+                known = new Cached(now, Set.copyOf(texts.list(StateKind.SCANNER_KEYS.prefix()).values()));
             } catch (RuntimeException e) {
                 // No GET may fail for its statistics.
                 LOG.warn("The scanner keys could not be read, so the former list stays in use: {}", e.getMessage());

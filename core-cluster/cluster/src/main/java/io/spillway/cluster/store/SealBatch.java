@@ -15,7 +15,7 @@ import io.spillway.cluster.directory.Metachunk;
  */
 final class SealBatch implements AutoCloseable {
     /** Each running seal holds a thread, and a file or a connection for each copy. */
-    private static final Semaphore ALL_BATCHES = new Semaphore(2 * ChunkVolume.BULK_WRITES);
+    private static final Semaphore GLOBAL_SEAL_PERMITS = new Semaphore(2 * ChunkVolume.BULK_WRITES);
 
     private final LocalNode node;
     private final int maxRunning;
@@ -23,26 +23,26 @@ final class SealBatch implements AutoCloseable {
 
     SealBatch(LocalNode node) {
         this.node = node;
-        maxRunning = node.conscience().bulkWrites();
+        maxRunning = node.conscience().bulkWriteConcurrency();
         running = new Semaphore(maxRunning);
     }
 
     /** Starts {@link MetachunkWriter#seal}, and closes the writer afterwards. Waits only if too many seals run. */
-    CompletableFuture<Metachunk> seal(MetachunkWriter writer, MetachunkWriter.Place place) {
+    CompletableFuture<Metachunk> seal(MetachunkWriter writer, MetachunkWriter.MetachunkDescriptor descriptor) {
         running.acquireUninterruptibly();
-        ALL_BATCHES.acquireUninterruptibly();
-        return start(node, writer, place).whenComplete((_, _) -> {
-            ALL_BATCHES.release();
+        GLOBAL_SEAL_PERMITS.acquireUninterruptibly();
+        return start(node, writer, descriptor).whenComplete((_, _) -> {
+            GLOBAL_SEAL_PERMITS.release();
             running.release();
         });
     }
 
     /** Seals and closes one writer on another thread. */
-    static CompletableFuture<Metachunk> start(LocalNode node, MetachunkWriter writer, MetachunkWriter.Place place) {
+    static CompletableFuture<Metachunk> start(LocalNode node, MetachunkWriter writer, MetachunkWriter.MetachunkDescriptor descriptor) {
         try {
             return CompletableFuture.supplyAsync(() -> {
                 try (writer) {
-                    return writer.seal(place);
+                    return writer.seal(descriptor);
                 } catch (ObjectStoreException e) {
                     throw new CompletionException(e);
                 }

@@ -22,7 +22,7 @@ public record StoreSettings(NodeId node, int metachunkBytes, int inlineBytes, St
         ContainerCommand.Graces graces, Duration longestRetention, BlockBuffers readBuffers,
         BlockBuffers writeBuffers, StripeBuffers stripeBuffers) {
     /** Smaller metachunks would be mostly overhead, since each needs a file, attributes and a row. */
-    private static final int UNIT = 64 << 10;
+    private static final int METACHUNK_UNIT_BYTES = 64 << 10;
 
     /** Above about this size, a chunk file is cheaper. An inline body is one block, and easily fits a log entry. */
     public static final int MAX_INLINE_BYTES = 16 << 10;
@@ -31,7 +31,7 @@ public record StoreSettings(NodeId node, int metachunkBytes, int inlineBytes, St
         if (inlineBytes < 0 || inlineBytes > MAX_INLINE_BYTES) {
             throw new IllegalArgumentException("store.inline-max is 0 to 16 KiB, not " + inlineBytes + " bytes");
         }
-        if (metachunkBytes < UNIT || metachunkBytes > ChunkVolume.MAX_CHUNK_BYTES || metachunkBytes % UNIT != 0) {
+        if (metachunkBytes < METACHUNK_UNIT_BYTES || metachunkBytes > ChunkVolume.MAX_CHUNK_BYTES || metachunkBytes % METACHUNK_UNIT_BYTES != 0) {
             throw new IllegalArgumentException("metachunk.size is a multiple of 64 KiB, at most 64 MiB, not "
                     + metachunkBytes + " bytes");
         }

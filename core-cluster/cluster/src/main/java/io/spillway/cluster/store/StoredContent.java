@@ -17,12 +17,12 @@ import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
-import io.spillway.cluster.api.object.ObjectContent.FileStretch;
+import io.spillway.cluster.api.object.ObjectContent.VerifiedRegion;
 import io.spillway.cluster.api.object.ObjectRef;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext.Principal;
-import io.spillway.cluster.conscience.Conscience.Doubt;
+import io.spillway.cluster.conscience.Conscience.SuspectMetachunk;
 import io.spillway.cluster.conscience.Conscience.VolumeFault;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.tiered.TieredObject;
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StoredContent implements ObjectContent {
     /** A page of rows is about 80 KiB and covers 4 GiB. */
-    private static final int PAGE = 64;
+    private static final int PAGE_SIZE = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredContent.class);
 
@@ -57,7 +57,7 @@ final class StoredContent implements ObjectContent {
     private BiFunction<RemoteCopy, Long, Optional<TieredRead>> tieredReads = (_, _) -> Optional.empty();
     private BooleanSupplier isCached = () -> false;
     private Optional<TieredRead> tiered = Optional.empty();
-    private @Nullable LongConsumer firstRead;
+    private @Nullable LongConsumer firstReadListener;
     private boolean byKey;
 
     private StoredContent(LocalNode node, ContainerRef container, ObjectStat stat) {
@@ -78,7 +78,7 @@ final class StoredContent implements ObjectContent {
         node.reads().add(content);
         boolean whole = false;
         try {
-            whole = content.page();
+            whole = content.loadNextPage();
         } finally {
             if (!whole) {
                 content.close();
@@ -88,7 +88,7 @@ final class StoredContent implements ObjectContent {
     }
 
     /** Reads data in far targets by concurrent ranges, with the read-ahead and cache that this principal gets. */
-    StoredContent through(TieredReads reads, Principal principal) {
+    StoredContent withTieredReads(TieredReads reads, Principal principal) {
         TieredObject object = new TieredObject(container, stat.ref().key(), stat.version(), size);
         isCached = () -> reads.isCached(object);
         tieredReads = (copy, until) -> reads.open(principal, object, copy, until,
@@ -100,13 +100,13 @@ final class StoredContent implements ObjectContent {
      * Records that the caller named no version, and so should request the key again if this version is deleted during
      * the read.
      */
-    void askedByKey() {
+    void markRequestedByKey() {
         byKey = true;
     }
 
     /** Registers a listener for the offset of the first read. */
     void onFirstRead(LongConsumer listener) {
-        firstRead = listener;
+        firstReadListener = listener;
     }
 
     @Override
@@ -139,12 +139,12 @@ final class StoredContent implements ObjectContent {
         }
         Metachunk at = seek();
         int read = readAt(at, target);
-        passed(at, read);
+        advance(at, read);
         return read;
     }
 
     @Override
-    public Optional<FileStretch> stretch() throws ObjectStoreException {
+    public Optional<VerifiedRegion> nextFileRegion() throws ObjectStoreException {
         if (position == end) {
             return Optional.empty();
         }
@@ -153,26 +153,26 @@ final class StoredContent implements ObjectContent {
             return Optional.empty();
         }
         int wanted = (int) (Math.min(end, end(at)) - position);
-        Optional<FileStretch> stretch = reader(at).stretch(position - at.offset(), wanted);
+        Optional<VerifiedRegion> stretch = reader(at).stretch(position - at.offset(), wanted);
         if (stretch.isPresent()) {
-            passed(at, stretch.get());
+            advance(at, stretch.get());
         }
         return stretch;
     }
 
-    private void passed(Metachunk at, FileStretch stretch) throws ObjectStoreException {
+    private void advance(Metachunk at, VerifiedRegion stretch) throws ObjectStoreException {
         try {
-            passed(at, stretch.length());
+            advance(at, stretch.length());
         } catch (ObjectStoreException e) {
             stretch.close();
             throw e;
         }
     }
 
-    private void passed(Metachunk at, int bytes) throws ObjectStoreException {
+    private void advance(Metachunk at, int bytes) throws ObjectStoreException {
         position += bytes;
         if (position == end(at)) {
-            leave();
+            finishMetachunk();
         }
     }
 
@@ -222,14 +222,14 @@ final class StoredContent implements ObjectContent {
 
     /** The metachunk that holds the next byte. */
     private Metachunk seek() throws ObjectStoreException {
-        if (firstRead != null) {
-            firstRead.accept(position);
-            firstRead = null;
+        if (firstReadListener != null) {
+            firstReadListener.accept(position);
+            firstReadListener = null;
         }
         Metachunk at = metachunk;
         while (at == null || position >= end(at)) {
-            leave();
-            if (upcoming.isEmpty() && !page()) {
+            finishMetachunk();
+            if (upcoming.isEmpty() && !loadNextPage()) {
                 throw byKey
                         ? new ObjectStoreException.Unavailable(
                                 ObjectRef.current(stat.ref().container(), stat.ref().key())
@@ -247,48 +247,48 @@ final class StoredContent implements ObjectContent {
      * Loads the next page of metachunks. Returns false if the version was deleted, and throws if only its metachunk
      * rows are missing.
      */
-    private boolean page() throws ObjectStoreException {
+    private boolean loadNextPage() throws ObjectStoreException {
         upcoming.clear();
-        upcoming.addAll(look());
-        if (upcoming.isEmpty() && node.directory().kept(container, stat.ref().key(), stat.version()).isPresent()) {
+        upcoming.addAll(queryMetachunks());
+        if (upcoming.isEmpty() && node.directory().findIncludingExpired(container, stat.ref().key(), stat.version()).isPresent()) {
             throw new ObjectStoreException.Damaged("the file of bucket " + container
                     + " is damaged: it has lost where the bytes of " + stat.ref() + " are");
         }
         return !upcoming.isEmpty();
     }
 
-    /** Queries under the lock, so that {@link #mayOpen} includes the result of a running query. */
-    private synchronized List<Metachunk> look() throws ObjectStoreException {
+    /** Queries under the lock, so that {@link #pinnedMetachunks} includes the result of a running query. */
+    private synchronized List<Metachunk> queryMetachunks() throws ObjectStoreException {
         rows = List.of();
-        rows = node.directory().metachunks(container, stat.version(), position, PAGE);
+        rows = node.directory().metachunks(container, stat.version(), position, PAGE_SIZE);
         return rows;
     }
 
     /** Returns the metachunks whose files this reader may open without another query. */
-    synchronized List<Metachunk> mayOpen() {
+    synchronized List<Metachunk> pinnedMetachunks() {
         return rows;
     }
 
     /** Looks up the current metachunk's location again, and reports replicas that are really missing. */
     private Metachunk resolveAgain() throws ObjectStoreException {
         closeTiered();
-        leave();
+        finishMetachunk();
         upcoming.clear();
         return seek();
     }
 
-    private void leave() throws ObjectStoreException {
+    private void finishMetachunk() throws ObjectStoreException {
         MetachunkReader open = reader;
         reader = null;
         Metachunk left = metachunk;
         metachunk = null;
         if (open != null) {
             open.close();
-            if (left != null && !open.missing().isEmpty()) {
-                reportMissing(left, open.missing());
+            if (left != null && !open.missingReplicas().isEmpty()) {
+                reportMissing(left, open.missingReplicas());
             }
-            if (left != null && (open.isDamaged() || !open.missing().isEmpty())) {
-                node.conscience().doubt(new Doubt(container, stat.version().value(), left.index()));
+            if (left != null && (open.isDamaged() || !open.missingReplicas().isEmpty())) {
+                node.conscience().reportSuspect(new SuspectMetachunk(container, stat.version().value(), left.index()));
             }
         }
     }
@@ -298,7 +298,7 @@ final class StoredContent implements ObjectContent {
         for (Metachunk now : node.directory().metachunks(container, stat.version(), left.offset(), 1)) {
             List<ChunkReplica> named = LocalReplicas.of(now.location());
             missing.stream().filter(named::contains)
-                    .forEach(replica -> node.conscience().report(replica.volume(), VolumeFault.MISSING_CHUNK));
+                    .forEach(replica -> node.conscience().reportFault(replica.volume(), VolumeFault.MISSING_CHUNK));
         }
     }
 

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Completes a multipart upload. */
 final class UploadCompletion {
-    private static final int PAGE = 1000;
+    private static final int PAGE_SIZE = 1000;
 
     private final LocalNode node;
     private final ContainerRows rows;
@@ -53,39 +53,39 @@ final class UploadCompletion {
                     context.encryption().key());
         }
         if (upload.completed().isPresent()) {
-            return completedBefore(container, ref, upload);
+            return findCompletedObject(container, ref, upload);
         }
         VersionId version = node.announceVersion(container, ref.key());
-        List<PartStat> parts = chosen(asked.parts(), stored(container, ref));
-        ObjectHead head = head(upload.head(), parts);
+        List<PartStat> parts = selectParts(asked.parts(), loadParts(container, ref));
+        ObjectHead head = buildHead(upload.head(), parts);
         requireClaim(asked.claim(), upload.head(), head);
-        return head.stat(container.name(), Proposals.written(Proposals.applied(
+        return head.stat(container.name(), Proposals.requireWritten(Proposals.requireApplied(
                 node.proposals().propose(context, Origin.Way.UPLOAD,
                         new ObjectCommand.CompleteUpload(container.ref(), ref.id(), version,
                                 parts.stream().map(PartStat::number).toList(), head.etag(), head.checksums(),
                                 asked.condition(), node.settings().graces())),
-                Subject.of(ref, asked.condition()))));
+                CommandSubject.of(ref, asked.condition()))));
     }
 
-    private ObjectStat completedBefore(ContainerEntry container, MultipartUploads.UploadRef ref, UploadEntry upload)
+    private ObjectStat findCompletedObject(ContainerEntry container, MultipartUploads.UploadRef ref, UploadEntry upload)
             throws ObjectStoreException {
         return rows.exact(container.ref(), ref.key(), upload.completed().orElseThrow())
                 .orElseThrow(() -> new ObjectStoreException.NoSuchUpload(ref.id())).stat(container.name());
     }
 
-    private Map<Integer, PartStat> stored(ContainerEntry container, MultipartUploads.UploadRef ref)
+    private Map<Integer, PartStat> loadParts(ContainerEntry container, MultipartUploads.UploadRef ref)
             throws ObjectStoreException {
         Map<Integer, PartStat> stored = new HashMap<>();
-        List<PartStat> page = rows.parts(container.ref(), ref.id(), 0, PAGE);
+        List<PartStat> page = rows.parts(container.ref(), ref.id(), 0, PAGE_SIZE);
         while (!page.isEmpty()) {
             page.forEach(part -> stored.put(part.number(), part));
-            page = rows.parts(container.ref(), ref.id(), page.getLast().number(), PAGE);
+            page = rows.parts(container.ref(), ref.id(), page.getLast().number(), PAGE_SIZE);
         }
         return stored;
     }
 
     /** Returns the stored parts that the client listed, after validating their order, ETags, checksums and sizes. */
-    private static List<PartStat> chosen(List<MultipartUploads.CompletedPart> named, Map<Integer, PartStat> stored)
+    private static List<PartStat> selectParts(List<MultipartUploads.CompletedPart> named, Map<Integer, PartStat> stored)
             throws ObjectStoreException {
         if (named.isEmpty()) {
             throw new IllegalArgumentException("an upload is completed with at least one part");
@@ -130,13 +130,13 @@ final class UploadCompletion {
         }
     }
 
-    private ObjectHead head(UploadHead upload, List<PartStat> parts) {
+    private ObjectHead buildHead(UploadHead upload, List<PartStat> parts) {
         List<Checksum> checksums = upload.checksum()
                 .flatMap(algorithm -> PartChecksums.of(algorithm, upload.kind(), parts)).stream().toList();
         ObjectAttributes attributes = checksums.isEmpty()
                 || !node.directory().levels().current().isAtLeast(FormatLevel.V24)
-                        ? Initiator.without(upload.attributes())
-                        : StoredPartChecksums.add(Initiator.without(upload.attributes()),
+                        ? Initiator.removeFrom(upload.attributes())
+                        : StoredPartChecksums.add(Initiator.removeFrom(upload.attributes()),
                                 parts.stream().flatMap(part -> part.checksums().stream()).toList());
         return new ObjectHead(upload.key(), parts.stream().mapToLong(PartStat::size).sum(), PartChecksums.etag(parts),
                 attributes, upload.tags(), checksums, upload.storagePolicy(),
@@ -144,24 +144,24 @@ final class UploadCompletion {
     }
 
     /** Verifies the client's declared size and checksums against the assembled object. */
-    private static void requireClaim(ObjectClaim claim, UploadHead upload, ObjectHead made)
+    private static void requireClaim(ObjectClaim claim, UploadHead upload, ObjectHead assembled)
             throws ObjectStoreException {
-        if (claim.size().isPresent() && claim.size().getAsLong() != made.size()) {
+        if (claim.size().isPresent() && claim.size().getAsLong() != assembled.size()) {
             throw new ObjectStoreException.WrongClaim("the object is said to have " + claim.size().getAsLong()
-                    + " bytes, and its parts have " + made.size());
+                    + " bytes, and its parts have " + assembled.size());
         }
         if (claim.kind().isPresent() && claim.kind().get() != upload.kind()) {
             throw new ObjectStoreException.WrongClaim("the upload was created using the " + upload.kind()
                     + " checksum mode; the request that completes it must use the same");
         }
         for (Map.Entry<ChecksumAlgorithm, byte[]> one : claim.checksums().entrySet()) {
-            requireChecksum(one.getKey(), one.getValue(), made);
+            requireChecksum(one.getKey(), one.getValue(), assembled);
         }
     }
 
-    private static void requireChecksum(ChecksumAlgorithm algorithm, byte[] claimed, ObjectHead made)
+    private static void requireChecksum(ChecksumAlgorithm algorithm, byte[] claimed, ObjectHead assembled)
             throws ObjectStoreException {
-        Optional<Checksum> kept = made.checksums().stream().filter(one -> one.algorithm() == algorithm).findFirst();
+        Optional<Checksum> kept = assembled.checksums().stream().filter(one -> one.algorithm() == algorithm).findFirst();
         if (kept.isEmpty()) {
             throw new ObjectStoreException.WrongClaim(
                     "the upload was not created with the " + algorithm + " checksum algorithm");

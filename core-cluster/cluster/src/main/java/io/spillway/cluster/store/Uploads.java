@@ -81,10 +81,10 @@ final class Uploads implements MultipartUploads {
     @Override
     public UploadId createUpload(RequestContext context, PutRequest request, Checksum.Kind kind)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.BEGIN_UPLOAD, request.container(), request.key());
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.BEGIN_UPLOAD, request.container(), request.key());
         filters.get().requireUnfiltered(context, container.account(), request, OptionalLong.empty());
-        StoragePolicies.Chosen policy = node.choosePolicy(container, request.storagePolicy());
-        node.requireAllowed(request.lock().retention());
+        StoragePolicies.NamedPolicy policy = node.choosePolicy(container, request.storagePolicy());
+        node.requireRetentionWithinLimit(request.changeLock().retention());
         node.requireStorable(request.checksums());
         UploadId id = new UploadId(node.newVersion().value());
         ObjectAttributes attributes = Envelope.replace(
@@ -95,9 +95,9 @@ final class Uploads implements MultipartUploads {
             attributes = attributes.withSystem(Initiator.NAME, Optional.of(Initiator.of(caller).encode()));
         }
         UploadHead head = new UploadHead(request.key(), attributes, request.tags(),
-                checksum(request, kind), kind, policy.name(), request.condition(), request.lock());
+                checksum(request, kind), kind, policy.name(), request.condition(), request.changeLock());
         node.proposals().apply(context, new ObjectCommand.BeginUpload(container.ref(), id, head),
-                Subject.of(request.container(), request.key(), WriteCondition.ALWAYS));
+                CommandSubject.of(request.container(), request.key(), WriteCondition.ALWAYS));
         return id;
     }
 
@@ -116,55 +116,55 @@ final class Uploads implements MultipartUploads {
     @Override
     public PartStat putPart(RequestContext context, UploadRef ref, int number, ObjectSource source)
             throws ObjectStoreException, IOException {
-        try (PendingPart part = begin(context, ref, number, source.announced())) {
+        try (PendingPart part = beginPart(context, ref, number, source.announcedAlgorithm())) {
             VersionWrites.requireLockable(rows, part.write().container(), part.lock(), source);
-            return part.commit(bodies.write(context, source, part.order(), part.write()));
+            return part.commit(bodies.write(context, source, part.options(), part.write()));
         }
     }
 
     @Override
     public PartStat copyPart(RequestContext context, UploadRef ref, int number, ObjectRef source,
             Optional<ByteRange> range) throws ObjectStoreException {
-        try (PendingPart part = begin(context, ref, number, Optional.empty());
+        try (PendingPart part = beginPart(context, ref, number, Optional.empty());
                 ObjectContent content = reads.get(context.ofCopySource(), source)) {
             ByteRange wanted = range.orElse(new ByteRange(0, content.stat().size()));
             if (wanted.end() > content.stat().size()) {
                 throw new ObjectStoreException.RangeOutsideObject(wanted, content.stat());
             }
-            return part.commit(bodies.copy(context, content, wanted, part.order(), part.write()));
+            return part.commit(bodies.copy(context, content, wanted, part.options(), part.write()));
         }
     }
 
-    private PendingPart begin(RequestContext context, UploadRef ref, int number, Optional<ChecksumAlgorithm> announced)
+    private PendingPart beginPart(RequestContext context, UploadRef ref, int number, Optional<ChecksumAlgorithm> announced)
             throws ObjectStoreException {
         if (number < 1 || number > MAX_PART_NUMBER) {
             throw new IllegalArgumentException("a part's number is 1 to " + MAX_PART_NUMBER + ", not " + number);
         }
-        ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, ref);
-        UploadHead head = open(container, ref).head();
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.WRITE_OBJECT, ref);
+        UploadHead head = requireOpenUpload(container, ref).head();
         Set<ChecksumAlgorithm> checksums = EnumSet.noneOf(ChecksumAlgorithm.class);
         head.checksum().or(() -> announced).ifPresent(checksums::add);
-        BodyWriter.Order order = new BodyWriter.Order(node.settings().policies().get(head.storagePolicy()), number,
+        BodyWriter.WriteOptions options = new BodyWriter.WriteOptions(node.settings().policies().get(head.storagePolicy()), number,
                 checksums,
                 ObjectWriter.MAX_PUT_BYTES, Provenance.of(ref.id()),
                 encryption.partKey(head.attributes(), number, context.encryption().key()));
-        return new PendingPart(ref, order, head.lock(),
+        return new PendingPart(ref, options, head.lock(),
                 new PendingWrite(node, context, container, WriteId.of(node.newVersion()), ref.key()));
     }
 
     /** A part whose bytes are being written. */
-    private record PendingPart(UploadRef upload, BodyWriter.Order order, ObjectLock lock, PendingWrite write)
+    private record PendingPart(UploadRef upload, BodyWriter.WriteOptions options, ObjectLock lock, PendingWrite write)
             implements
                 AutoCloseable {
-        PartStat commit(BodyWriter.Body body) throws ObjectStoreException {
+        PartStat commit(BodyWriter.StoredBody body) throws ObjectStoreException {
             Outcome.Applied applied = write.commit(Origin.Way.DIRECT,
-                    new ObjectCommand.CommitPart(write.container().ref(), upload.id(), write.id(), order.part(),
+                    new ObjectCommand.CommitPart(write.container().ref(), upload.id(), write.id(), options.part(),
                             body.length(), body.etag(), body.checksums(), write.unstaged(),
-                            order.key().map(BodyKey::nonce)),
-                    Subject.of(upload, WriteCondition.ALWAYS));
+                            options.key().map(BodyKey::nonce)),
+                    CommandSubject.of(upload, WriteCondition.ALWAYS));
             if (applied instanceof Outcome.PartStored stored) {
-                return new PartStat(order.part(), body.length(), body.etag(), stored.modified(), body.checksums(),
-                        order.key().map(key -> key.envelope().encryption()));
+                return new PartStat(options.part(), body.length(), body.etag(), stored.modified(), body.checksums(),
+                        options.key().map(key -> key.envelope().encryption()));
             }
             throw new IllegalStateException("the directory answered a part with " + applied);
         }
@@ -178,8 +178,8 @@ final class Uploads implements MultipartUploads {
     @Override
     public PartListing listParts(RequestContext context, UploadRef ref, int after, int limit)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.LIST_UPLOADS, ref);
-        UploadHead head = open(container, ref).head();
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.LIST_UPLOADS, ref);
+        UploadHead head = requireOpenUpload(container, ref).head();
         List<PartStat> parts = rows.parts(container.ref(), ref.id(), after, limit + 1);
         if (parts.size() <= limit) {
             return new PartListing(parts, OptionalInt.empty(), head.checksum(), head.kind(),
@@ -192,46 +192,46 @@ final class Uploads implements MultipartUploads {
 
     @Override
     public Optional<Deadline> deadline(RequestContext context, UploadRef ref) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.LIST_UPLOADS, ref);
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.LIST_UPLOADS, ref);
         Optional<Deadlines> deadlines = ClusterReads.deadlines(rows, container);
         return deadlines.isEmpty()
                 ? Optional.empty()
-                : deadlines.get().abort(ref.key().value(), open(container, ref).begun());
+                : deadlines.get().abort(ref.key().value(), requireOpenUpload(container, ref).begun());
     }
 
     @Override
     public Optional<Encryption> encryption(RequestContext context, UploadRef ref) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.LIST_UPLOADS, ref);
-        return Envelope.of(open(container, ref).head().attributes()).map(Envelope::encryption);
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.LIST_UPLOADS, ref);
+        return Envelope.of(requireOpenUpload(container, ref).head().attributes()).map(Envelope::encryption);
     }
 
     @Override
     public UploadListing listUploads(RequestContext context, ContainerName name, UploadListRequest request)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.LIST_UPLOADS, name, request.prefix());
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.LIST_UPLOADS, name, request.prefix());
         return rows.uploads(container.ref(), request);
     }
 
     @Override
     public ObjectStat completeUpload(RequestContext context, UploadRef ref, Completion asked)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.COMPLETE_UPLOAD, ref);
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.COMPLETE_UPLOAD, ref);
         WriteCondition condition = JoinedETags.translate(reads, context, ObjectRef.current(ref.container(), ref.key()),
                 asked.condition());
-        return ClusterReads.current(rows, container,
+        return ClusterReads.withExpiration(rows, container,
                 completion.complete(context, container, ref, new Completion(asked.parts(), asked.claim(), condition)));
     }
 
     @Override
     public void abortUpload(RequestContext context, UploadRef ref) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.ABORT_UPLOAD, ref);
-        open(container, ref);
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.ABORT_UPLOAD, ref);
+        requireOpenUpload(container, ref);
         node.proposals().apply(context,
                 new ObjectCommand.AbortUpload(container.ref(), ref.id(), Optional.empty()),
-                Subject.of(ref, WriteCondition.ALWAYS));
+                CommandSubject.of(ref, WriteCondition.ALWAYS));
     }
 
-    private UploadEntry open(ContainerEntry container, UploadRef ref) throws ObjectStoreException {
+    private UploadEntry requireOpenUpload(ContainerEntry container, UploadRef ref) throws ObjectStoreException {
         return rows.upload(container.ref(), ref.id())
                 .filter(upload -> upload.head().key().equals(ref.key()) && upload.completed().isEmpty())
                 .orElseThrow(() -> new ObjectStoreException.NoSuchUpload(ref.id()));

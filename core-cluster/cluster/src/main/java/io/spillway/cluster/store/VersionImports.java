@@ -62,30 +62,30 @@ final class VersionImports implements ObjectImports {
     }
 
     /** A version whose body is written, but not committed. */
-    private record Uncommitted(PendingWrite write, VersionId version, ObjectHead head, WriteCondition condition,
+    private record UncommittedVersion(PendingWrite write, VersionId version, ObjectHead head, WriteCondition condition,
             SourceHistory history) {}
 
     @Override
     public ObjectStat importObject(RequestContext context, PutRequest request, SourceHistory history,
             ObjectSource source) throws ObjectStoreException, IOException {
-        ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, request.container(), request.key());
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.WRITE_OBJECT, request.container(), request.key());
         VersionId version = node.newVersion();
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key())) {
-            return commitAlone(context, writeBody(context, write, version, request, history, source));
+            return commitSingle(context, writeBody(context, write, version, request, history, source));
         }
     }
 
-    private Uncommitted writeBody(RequestContext context, PendingWrite write, VersionId version, PutRequest request,
+    private UncommittedVersion writeBody(RequestContext context, PendingWrite write, VersionId version, PutRequest request,
             SourceHistory history, ObjectSource source) throws ObjectStoreException, IOException {
         ContainerEntry container = write.container();
-        StoragePolicies.Chosen policy = node.choosePolicy(container, request.storagePolicy());
-        if (!request.lock().equals(ObjectLock.NONE) && directory.locking(container.ref()).isEmpty()) {
+        StoragePolicies.NamedPolicy policy = node.choosePolicy(container, request.storagePolicy());
+        if (!request.changeLock().equals(ObjectLock.NONE) && directory.locking(container.ref()).isEmpty()) {
             throw new ObjectStoreException.NotLocking();
         }
-        node.requireAllowed(request.lock().retention());
-        var order = new BodyWriter.Order(policy, 0, request.checksums(), SourceHistory.MAX_BYTES,
+        node.requireRetentionWithinLimit(request.changeLock().retention());
+        var options = new BodyWriter.WriteOptions(policy, 0, request.checksums(), SourceHistory.MAX_BYTES,
                 Provenance.of(version), encryption.newKey(container, context.encryption()));
-        BodyWriter.Body body = bodies.write(context, source, order, write);
+        BodyWriter.StoredBody body = bodies.write(context, source, options, write);
         if (!history.partSizes().isEmpty()) {
             long inParts = history.partSizes().stream().mapToLong(Long::longValue).sum();
             if (inParts != body.length()) {
@@ -93,30 +93,30 @@ final class VersionImports implements ObjectImports {
             }
         }
         ObjectHead head = new ObjectHead(request.key(), body.length(), history.etag().orElse(body.etag()),
-                order.describe(request.attributes()), request.tags(), body.checksums(), policy.name(),
-                history.partSizes(), request.lock());
-        return new Uncommitted(write, version, head, request.condition(), history);
+                options.withEnvelope(request.attributes()), request.tags(), body.checksums(), policy.name(),
+                history.partSizes(), request.changeLock());
+        return new UncommittedVersion(write, version, head, request.condition(), history);
     }
 
     /** Waits until the chunk files are durable, and returns the command that commits them. */
-    private ImportObject prepareCommit(Uncommitted object) throws ObjectStoreException {
+    private ImportObject prepareCommit(UncommittedVersion object) throws ObjectStoreException {
         PendingWrite write = object.write();
         write.awaitSealed();
         return new ImportObject(new CommitObject(write.container().ref(), write.id(), object.version(), object.head(),
                 write.unstaged(), object.condition(), node.settings().graces()),
-                importable(object.history().lastModified()),
-                object.history().lastRead().filter(_ -> hasLevel(FormatLevel.V25)).map(this::importable));
+                clampTime(object.history().lastModified()),
+                object.history().lastRead().filter(_ -> hasLevel(FormatLevel.V25)).map(this::clampTime));
     }
 
     private boolean hasLevel(FormatLevel level) {
         return directory.levels().current().isAtLeast(level);
     }
 
-    private ObjectStat commitAlone(RequestContext context, Uncommitted object) throws ObjectStoreException {
+    private ObjectStat commitSingle(RequestContext context, UncommittedVersion object) throws ObjectStoreException {
         ContainerName bucket = object.write().container().name();
         ImportObject command = prepareCommit(object);
-        ObjectStat stat = object.head().stat(bucket, Proposals.written(object.write().commit(Origin.Way.DIRECT, command,
-                Subject.of(bucket, object.head().key(), object.condition()))));
+        ObjectStat stat = object.head().stat(bucket, Proposals.requireWritten(object.write().commit(Origin.Way.DIRECT, command,
+                CommandSubject.of(bucket, object.head().key(), object.condition()))));
         if (command.lastRead().isEmpty() && object.history().lastRead().isPresent()) {
             importRead(context, stat.ref(), object.history().lastRead().get());
         }
@@ -125,14 +125,14 @@ final class VersionImports implements ObjectImports {
 
     @Override
     public Batch beginBatch(RequestContext context, ContainerName container) throws ObjectStoreException {
-        return new OpenBatch(context, access.enter(context, Action.WRITE_OBJECT, container, ""));
+        return new OpenBatch(context, access.resolveAndAuthorise(context, Action.WRITE_OBJECT, container, ""));
     }
 
     @Override
     public Batch beginPack(RequestContext context, ContainerName container, DirectPack pack)
             throws ObjectStoreException {
-        return new PackedBatch(node, encryption, context, access.enter(context, Action.WRITE_OBJECT, container, ""),
-                pack, this::importable);
+        return new PackedBatch(node, encryption, context, access.resolveAndAuthorise(context, Action.WRITE_OBJECT, container, ""),
+                pack, this::clampTime);
     }
 
     private final class OpenBatch implements Batch {
@@ -140,7 +140,7 @@ final class VersionImports implements ObjectImports {
         private final ContainerEntry container;
         private final SealBatch seals = new SealBatch(node);
         private final Map<ObjectKey, PendingWrite> writes = new HashMap<>();
-        private final List<Uncommitted> waiting = new ArrayList<>();
+        private final List<UncommittedVersion> waiting = new ArrayList<>();
         private final Set<StoragePolicyName> placeable = new HashSet<>();
         private final Set<ObjectKey> stored = new HashSet<>();
 
@@ -159,12 +159,12 @@ final class VersionImports implements ObjectImports {
             PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key());
             writes.put(request.key(), write);
             write.joinBatch(seals, placeable);
-            Uncommitted object = writeBody(context, write, version, request, history, source);
+            UncommittedVersion object = writeBody(context, write, version, request, history, source);
             if (object.head().size() > 0) {
                 placeable.add(object.head().storagePolicy());
             }
             if (write.isStaged() || !hasLevel(FormatLevel.V26)) {
-                stored.add(commitAlone(context, object).ref().key());
+                stored.add(commitSingle(context, object).ref().key());
             } else {
                 waiting.add(object);
             }
@@ -173,15 +173,15 @@ final class VersionImports implements ObjectImports {
         @Override
         public Set<ObjectKey> commit() throws ObjectStoreException {
             for (int from = 0; from < waiting.size(); from += MAX_OBJECTS_PER_COMMAND) {
-                commitTogether(waiting.subList(from, Math.min(waiting.size(), from + MAX_OBJECTS_PER_COMMAND)));
+                commitBatch(waiting.subList(from, Math.min(waiting.size(), from + MAX_OBJECTS_PER_COMMAND)));
             }
             waiting.clear();
             return Collections.unmodifiableSet(stored);
         }
 
-        private void commitTogether(List<Uncommitted> objects) throws ObjectStoreException {
+        private void commitBatch(List<UncommittedVersion> objects) throws ObjectStoreException {
             List<ImportObject> commits = new ArrayList<>();
-            for (Uncommitted object : objects) {
+            for (UncommittedVersion object : objects) {
                 commits.add(prepareCommit(object));
             }
             objects.forEach(object -> object.write().beginCommit());
@@ -190,14 +190,14 @@ final class VersionImports implements ObjectImports {
             for (int i = 0; i < objects.size(); i++) {
                 Outcome own = outcome instanceof Outcome.Each(List<Outcome> each) ? each.get(i) : outcome;
                 objects.get(i).write().endCommit(own);
-                if (!PendingWrite.isRefusedForGood(own)) {
-                    Proposals.written(Proposals.applied(own, Subject.of(container.name())));
+                if (!PendingWrite.isPermanentlyRefused(own)) {
+                    Proposals.requireWritten(Proposals.requireApplied(own, CommandSubject.of(container.name())));
                     stored.add(objects.get(i).head().key());
                 }
             }
             if (outcome instanceof Outcome.Refused(Refusal.TooLarge _) && objects.size() > 1) {
-                commitTogether(objects.subList(0, objects.size() / 2));
-                commitTogether(objects.subList(objects.size() / 2, objects.size()));
+                commitBatch(objects.subList(0, objects.size() / 2));
+                commitBatch(objects.subList(objects.size() / 2, objects.size()));
             }
         }
 
@@ -210,14 +210,14 @@ final class VersionImports implements ObjectImports {
 
     @Override
     public void importRead(RequestContext context, ObjectRef ref, Instant at) throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.WRITE_OBJECT, ref.container(), ref.key());
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.WRITE_OBJECT, ref.container(), ref.key());
         VersionId version = ref.version().orElseThrow();
-        Instant read = importable(at);
-        if (directory.kept(container.ref(), ref.key(), version)
+        Instant read = clampTime(at);
+        if (directory.findIncludingExpired(container.ref(), ref.key(), version)
                 .filter(found -> found.lastRead().orElse(Instant.EPOCH).isBefore(read.minus(READ_STEP)))
                 .isPresent()) {
             node.proposals().apply(context, new TieringCommand.NoteReads(container.ref(),
-                    List.of(new TieringCommand.ReadNote(ref.key(), version, read))), Subject.of(container.name()));
+                    List.of(new TieringCommand.ReadNote(ref.key(), version, read))), CommandSubject.of(container.name()));
         }
     }
 
@@ -225,15 +225,15 @@ final class VersionImports implements ObjectImports {
     public VersionId importMarker(RequestContext context, ContainerName name, ObjectKey key, Instant lastModified,
             WriteCondition condition)
             throws ObjectStoreException {
-        ContainerEntry container = access.enter(context, Action.DELETE_OBJECT, name, key);
+        ContainerEntry container = access.resolveAndAuthorise(context, Action.DELETE_OBJECT, name, key);
         VersionId marker = node.newVersion();
         node.proposals().apply(context, new ObjectCommand.ImportMarker(container.ref(), key, marker,
-                importable(lastModified), condition, node.settings().graces()), Subject.of(name, key, condition));
+                clampTime(lastModified), condition, node.settings().graces()), CommandSubject.of(name, key, condition));
         return marker;
     }
 
     /** Clamps a time to between the epoch and now, since file timestamps can overflow a long of milliseconds. */
-    private Instant importable(Instant time) {
+    private Instant clampTime(Instant time) {
         Instant now = node.clock().instant();
         return time.isAfter(now) ? now : time.isBefore(Instant.EPOCH) ? Instant.EPOCH : time;
     }

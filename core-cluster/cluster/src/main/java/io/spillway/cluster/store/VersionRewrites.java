@@ -47,20 +47,20 @@ public final class VersionRewrites {
     /** Stores a version from its stored bytes. Ciphertext needs no key; plaintext gets the bucket's default encryption. */
     public void putStored(RequestContext context, ContainerName bucket, ObjectHead head, WriteCondition condition,
             ObjectSource stored) throws ObjectStoreException, IOException {
-        ContainerEntry container = access.enter(context, Authoriser.Action.WRITE_OBJECT, bucket, head.key());
+        ContainerEntry container = access.resolveAndAuthorise(context, Authoriser.Action.WRITE_OBJECT, bucket, head.key());
         VersionId version = node.newVersion();
         Optional<BodyKey> key = Envelope.isIn(head.attributes())
                 ? Optional.empty()
                 : encryption.newKey(container, Encryption.Request.NONE);
-        BodyWriter.Order order = order(container.name(), head, version, key);
+        BodyWriter.WriteOptions options = writeOptions(container.name(), head, version, key);
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), head.key())) {
-            BodyWriter.Body _ = bodies.write(context, stored, order, write);
-            ObjectHead written = key.isEmpty() ? head : head.with(head.key(), order.describe(head.attributes()));
+            BodyWriter.StoredBody _ = bodies.write(context, stored, options, write);
+            ObjectHead written = key.isEmpty() ? head : head.withKeyAndAttributes(head.key(), options.withEnvelope(head.attributes()));
             // The compact encoding of a plain commit has no room for the nonces of 10,000 parts.
             Outcome.Applied _ = write.commit(Origin.Way.DIRECT,
-                    new ObjectCommand.ImportObject(commit(write, version, written, condition),
+                    new ObjectCommand.ImportObject(commitCommand(write, version, written, condition),
                             node.clock().instant()),
-                    Subject.of(bucket, head.key(), condition));
+                    CommandSubject.of(bucket, head.key(), condition));
         }
     }
 
@@ -74,29 +74,29 @@ public final class VersionRewrites {
                 node.clock().instant().plus(Duration.ofDays(1)));
         VersionId version = node.newVersion();
         ObjectHead head = plain.head();
-        BodyKey key = encryption.newKey(container, Encryption.Request.NONE).orElseThrow(VersionRewrites::changed);
-        BodyWriter.Order order = order(container.name(), head, version, Optional.of(key));
+        BodyKey key = encryption.newKey(container, Encryption.Request.NONE).orElseThrow(VersionRewrites::objectChangedError);
+        BodyWriter.WriteOptions options = writeOptions(container.name(), head, version, Optional.of(key));
         try (ObjectContent content = StoredContent.open(node, container.ref(), plain.stat(container.name()))
-                .orElseThrow(VersionRewrites::changed);
+                .orElseThrow(VersionRewrites::objectChangedError);
                 PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), head.key())) {
-            BodyWriter.Body _ = bodies.copy(context, content, new ObjectContent.ByteRange(0, head.storedSize()), order,
+            BodyWriter.StoredBody _ = bodies.copy(context, content, new ObjectContent.ByteRange(0, head.storedSize()), options,
                     write);
-            ObjectHead encrypted = head.with(head.key(), order.describe(head.attributes()));
+            ObjectHead encrypted = head.withKeyAndAttributes(head.key(), options.withEnvelope(head.attributes()));
             Outcome.Applied _ = write.commit(Origin.Way.COPY,
-                    new ObjectCommand.EncryptObject(commit(write, version, encrypted, WriteCondition.ALWAYS),
+                    new ObjectCommand.EncryptObject(commitCommand(write, version, encrypted, WriteCondition.ALWAYS),
                             plain.version()),
-                    Subject.of(container.name(), head.key(), new WriteCondition.IfMatch(head.etag())));
+                    CommandSubject.of(container.name(), head.key(), new WriteCondition.IfMatch(head.etag())));
         }
     }
 
     /** Writes a version's stored bytes again as the current version of its key, with the bucket's default retention. */
-    public boolean copyOnTop(ContainerRef bucket, ObjectKey key, VersionId source, History.Recheck recheck)
+    public boolean copyAsCurrent(ContainerRef bucket, ObjectKey key, VersionId source, History.Recheck recheck)
             throws ObjectStoreException {
         RequestContext context = new RequestContext(new RequestContext.Principal.SystemPrincipal("rollback"),
                 "rollback",
                 node.clock().instant().plus(Duration.ofDays(1)));
-        ContainerEntry container = node.directory().findContainer(bucket).orElseThrow(VersionRewrites::changed);
-        ObjectVersion old = node.directory().exact(bucket, key, source).orElseThrow(VersionRewrites::changed);
+        ContainerEntry container = node.directory().findContainer(bucket).orElseThrow(VersionRewrites::objectChangedError);
+        ObjectVersion old = node.directory().exact(bucket, key, source).orElseThrow(VersionRewrites::objectChangedError);
         WriteCondition unchanged = node.directory().current(bucket, key)
                 .<WriteCondition>map(current -> new WriteCondition.IfVersion(current.version()))
                 .orElse(WriteCondition.IF_ABSENT);
@@ -108,31 +108,31 @@ public final class VersionRewrites {
                 was.storagePolicy(), was.partSizes(), ObjectLock.NONE);
         VersionId version = node.newVersion();
         try (ObjectContent content = StoredContent.open(node, bucket, old.stat(container.name()))
-                .orElseThrow(VersionRewrites::changed);
+                .orElseThrow(VersionRewrites::objectChangedError);
                 PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), key)) {
-            BodyWriter.Body _ = bodies.copy(context, content, new ObjectContent.ByteRange(0, head.storedSize()),
-                    order(container.name(), head, version, Optional.empty()), write);
+            BodyWriter.StoredBody _ = bodies.copy(context, content, new ObjectContent.ByteRange(0, head.storedSize()),
+                    writeOptions(container.name(), head, version, Optional.empty()), write);
             Outcome.Applied _ = write.commit(Origin.Way.COPY,
-                    new ObjectCommand.ImportObject(commit(write, version, head, unchanged),
+                    new ObjectCommand.ImportObject(commitCommand(write, version, head, unchanged),
                             node.clock().instant()),
-                    Subject.of(container.name(), key, unchanged));
+                    CommandSubject.of(container.name(), key, unchanged));
             return true;
         } catch (ObjectStoreException.PreconditionFailed | ObjectStoreException.NoSuchKey _) {
             return false;
         }
     }
 
-    private static ObjectStoreException changed() {
+    private static ObjectStoreException objectChangedError() {
         return new ObjectStoreException.PreconditionFailed("that the object is unchanged");
     }
 
-    private BodyWriter.Order order(ContainerName bucket, ObjectHead head, VersionId version, Optional<BodyKey> key)
+    private BodyWriter.WriteOptions writeOptions(ContainerName bucket, ObjectHead head, VersionId version, Optional<BodyKey> key)
             throws ObjectStoreException {
-        return new BodyWriter.Order(node.storagePolicy(bucket, head.storagePolicy()), 0, Set.of(), Long.MAX_VALUE,
+        return new BodyWriter.WriteOptions(node.storagePolicy(bucket, head.storagePolicy()), 0, Set.of(), Long.MAX_VALUE,
                 Provenance.of(version).ofStored(head.key(), head.attributes()), key);
     }
 
-    private ObjectCommand.CommitObject commit(PendingWrite write, VersionId version, ObjectHead head,
+    private ObjectCommand.CommitObject commitCommand(PendingWrite write, VersionId version, ObjectHead head,
             WriteCondition condition) {
         return new ObjectCommand.CommitObject(write.container().ref(), write.id(), version, head, write.unstaged(),
                 condition, node.settings().graces());

@@ -63,7 +63,7 @@ final class VersionWrites {
 
     ObjectStat put(RequestContext context, PutRequest request, ObjectSource source)
             throws ObjectStoreException, IOException {
-        ContainerEntry container = access.enterToPut(context, request.container(), request.key());
+        ContainerEntry container = access.authorisePut(context, request.container(), request.key());
         Optional<ObjectFilters.WriteFilter> filter = reads.filters().onWrite(context, container.account(), request,
                 source.length());
         Origin.Way way = source.isForm() && directory.levels().current().isAtLeast(FormatLevel.V25)
@@ -77,18 +77,18 @@ final class VersionWrites {
     private ObjectStat write(RequestContext context, Origin.Way way, ContainerEntry container, PutRequest request,
             ObjectSource source)
             throws ObjectStoreException, IOException {
-        StoragePolicies.Chosen policy = node.choosePolicy(container, request.storagePolicy());
+        StoragePolicies.NamedPolicy policy = node.choosePolicy(container, request.storagePolicy());
         ObjectAttributes attributes = access.stored(container).ofNewObject(context, request.attributes());
-        requireLockable(directory, container, request.lock(), source);
-        node.requireAllowed(request.lock().retention());
+        requireLockable(directory, container, request.changeLock(), source);
+        node.requireRetentionWithinLimit(request.changeLock().retention());
         VersionId version = node.newVersion();
         try (PendingWrite write = new PendingWrite(node, context, container, WriteId.of(version), request.key())) {
-            var order = new BodyWriter.Order(policy, 0, request.checksums(), ObjectWriter.MAX_PUT_BYTES,
+            var options = new BodyWriter.WriteOptions(policy, 0, request.checksums(), ObjectWriter.MAX_PUT_BYTES,
                     Provenance.of(version),
                     encryption.newKey(container, context.encryption()));
-            BodyWriter.Body body = bodies.write(context, source, order, write);
-            ObjectHead head = new ObjectHead(request.key(), body.length(), body.etag(), order.describe(attributes),
-                    request.tags(), body.checksums(), policy.name(), List.of(), request.lock());
+            BodyWriter.StoredBody body = bodies.write(context, source, options, write);
+            ObjectHead head = new ObjectHead(request.key(), body.length(), body.etag(), options.withEnvelope(attributes),
+                    request.tags(), body.checksums(), policy.name(), List.of(), request.changeLock());
             return commit(write, way, version, head, JoinedETags.translate(reads, context,
                     ObjectRef.current(container.name(), request.key()), request.condition()), commit -> commit);
         }
@@ -101,14 +101,14 @@ final class VersionWrites {
     static void requireLockable(ContainerRows rows, ContainerEntry container, ObjectLock lock, ObjectSource source)
             throws ObjectStoreException {
         boolean asked = !lock.equals(ObjectLock.NONE);
-        if (!asked && source.isChecked()) {
+        if (!asked && source.hasChecksum()) {
             return;
         }
         Optional<ObjectLock.Settings> locking = rows.locking(container.ref());
         if (asked && locking.isEmpty()) {
             throw new ObjectStoreException.NotLocking();
         }
-        if (!source.isChecked() && (asked || locking.flatMap(ObjectLock.Settings::retention).isPresent())) {
+        if (!source.hasChecksum() && (asked || locking.flatMap(ObjectLock.Settings::retention).isPresent())) {
             throw new ObjectStoreException.ChecksumMissing();
         }
     }
@@ -118,20 +118,20 @@ final class VersionWrites {
         ContainerEntry container = write.container();
         Outcome.Applied written = write.commit(way, command.apply(new CommitObject(container.ref(), write.id(),
                 version, head, write.unstaged(), condition, node.settings().graces())),
-                Subject.of(container.name(), head.key(), condition));
-        return ClusterReads.current(directory, container, head.stat(container.name(), Proposals.written(written)));
+                CommandSubject.of(container.name(), head.key(), condition));
+        return ClusterReads.withExpiration(directory, container, head.stat(container.name(), Proposals.requireWritten(written)));
     }
 
     ObjectStat copy(RequestContext context, CopyRequest request,
             BiFunction<CommitObject, VersionId, ContainerCommand> command) throws ObjectStoreException {
-        StoredAccess origin = access.enter(context, Action.READ_OBJECT, request.source());
+        StoredAccess origin = access.resolveAndAuthorise(context, Action.READ_OBJECT, request.source());
         ContainerEntry from = origin.container();
-        ContainerEntry to = access.enter(context, Action.WRITE_OBJECT, request.container(), request.key());
-        StoragePolicies.Chosen policy = node.choosePolicy(to, request.storagePolicy());
-        node.requireAllowed(request.lock().retention());
+        ContainerEntry to = access.resolveAndAuthorise(context, Action.WRITE_OBJECT, request.container(), request.key());
+        StoragePolicies.NamedPolicy policy = node.choosePolicy(to, request.storagePolicy());
+        node.requireRetentionWithinLimit(request.changeLock().retention());
         ObjectVersion source = reads.resolve(origin, request.source());
         if (request.tags().isEmpty()) {
-            access.inheritTags(context, request, source.head().tags());
+            access.authoriseTagCopy(context, request, source.head().tags());
         }
         reads.filters().requireUnfiltered(context, to.account(),
                 new PutRequest(to.name(), request.key(), attributesOfCopy(context, request, source),
@@ -139,29 +139,29 @@ final class VersionWrites {
                         request.condition()),
                 OptionalLong.of(source.head().size()));
         if (from.ref().equals(to.ref()) && request.source().key().equals(request.key())
-                && request.checksums().isEmpty() && request.lock().equals(ObjectLock.NONE)
+                && request.checksums().isEmpty() && request.changeLock().equals(ObjectLock.NONE)
                 && policy.name().equals(source.head().storagePolicy())
-                && !joins(context, source) && !reads.filters().isExpired(source.stat(from.name()))
-                && encryption.staysAsItIs(to, source.head().attributes(), context.encryption())
+                && !copiesJoinedContent(context, source) && !reads.filters().isExpired(source.stat(from.name()))
+                && encryption.canKeepStoredBytes(to, source.head().attributes(), context.encryption())
                 && replaceAttributes(context, to, source, request)) {
             ObjectRef replaced = ObjectRef.current(to.name(), source.key());
-            return ClusterReads.current(directory, to,
-                    reads.resolve(access.enter(context, Action.READ_OBJECT, replaced), replaced).stat(to.name()));
+            return ClusterReads.withExpiration(directory, to,
+                    reads.resolve(access.resolveAndAuthorise(context, Action.READ_OBJECT, replaced), replaced).stat(to.name()));
         }
         return copyBytes(context, to, source, policy, request, commit -> command.apply(commit, source.version()));
     }
 
     private ObjectAttributes attributesOfCopy(RequestContext context, CopyRequest request, ObjectVersion source) {
         ObjectAttributes original = source.head().attributes();
-        return StoredPartChecksums.inherit(reads.filters().copied(context, request.replacement().orElse(original)),
+        return StoredPartChecksums.inherit(reads.filters().attributesForCopy(context, request.replacement().orElse(original)),
                 original);
     }
 
     /** Returns whether the copy gets a Swift large object's joined content rather than its manifest. */
-    private boolean joins(RequestContext context, ObjectVersion source) {
+    private boolean copiesJoinedContent(RequestContext context, ObjectVersion source) {
         ObjectAttributes stored = source.head().attributes();
         return stored.system(ObjectFilters.MANIFEST).isPresent()
-                && reads.filters().copied(context, stored).system(ObjectFilters.MANIFEST).isEmpty();
+                && reads.filters().attributesForCopy(context, stored).system(ObjectFilters.MANIFEST).isEmpty();
     }
 
     /** Replaces attributes in place. Returns false if the version is immutable, so that a new one must be written. */
@@ -176,12 +176,12 @@ final class VersionWrites {
         if (outcome instanceof Outcome.Refused(Refusal.VersionStays _)) {
             return false;
         }
-        Proposals.applied(outcome, Subject.of(ref, request.condition()));
+        Proposals.requireApplied(outcome, CommandSubject.of(ref, request.condition()));
         return true;
     }
 
     private ObjectStat copyBytes(RequestContext context, ContainerEntry to, ObjectVersion source,
-            StoragePolicies.Chosen policy, CopyRequest request, Function<CommitObject, ContainerCommand> command)
+            StoragePolicies.NamedPolicy policy, CopyRequest request, Function<CommitObject, ContainerCommand> command)
             throws ObjectStoreException {
         ObjectAttributes attributes = access.stored(to).ofNewObject(context,
                 attributesOfCopy(context, request, source));
@@ -189,14 +189,14 @@ final class VersionWrites {
         try (ObjectContent content = reads.get(context.ofCopySource(),
                 new ObjectRef(request.source().container(), source.key(), Optional.of(source.version())));
                 PendingWrite write = new PendingWrite(node, context, to, WriteId.of(version), request.key())) {
-            var order = new BodyWriter.Order(policy, 0, request.checksums(), Long.MAX_VALUE, Provenance.of(version),
+            var options = new BodyWriter.WriteOptions(policy, 0, request.checksums(), Long.MAX_VALUE, Provenance.of(version),
                     encryption.newKey(to, context.encryption()));
-            BodyWriter.Body body = bodies.copy(context, content, new ByteRange(0, content.stat().size()), order, write);
+            BodyWriter.StoredBody body = bodies.copy(context, content, new ByteRange(0, content.stat().size()), options, write);
             ObjectHead head = new ObjectHead(request.key(), body.length(),
-                    joins(context, source) ? content.stat().etag() : source.head().etag(),
-                    order.describe(attributes), request.tags().orElse(source.head().tags()),
+                    copiesJoinedContent(context, source) ? content.stat().etag() : source.head().etag(),
+                    options.withEnvelope(attributes), request.tags().orElse(source.head().tags()),
                     request.checksums().isEmpty() ? source.head().checksums() : body.checksums(), policy.name(),
-                    source.head().partSizes(), request.lock());
+                    source.head().partSizes(), request.changeLock());
             return commit(write, Origin.Way.COPY, version, head, JoinedETags.translate(reads, context,
                     ObjectRef.current(to.name(), request.key()), request.condition()), command);
         }

@@ -27,7 +27,7 @@ final class CacheIndex {
     private final Map<TieredObject, Map<Long, Segment>> objects = new HashMap<>();
     private final Lru probation = new Lru();
     private final Lru reread = new Lru();
-    private long files;
+    private long nextFileNumber;
 
     record Extent(long start, int length) {}
 
@@ -57,7 +57,7 @@ final class CacheIndex {
             return checksums.get(extent);
         }
 
-        private long heap() {
+        private long heapBytes() {
             return HEAP_OF_SEGMENT + object.key().value().length() + (long) HEAP_OF_EXTENT * checksums.size();
         }
     }
@@ -70,14 +70,14 @@ final class CacheIndex {
         void add(Segment segment) {
             segments.add(segment);
             bytes += segment.bytes;
-            heap += segment.heap();
+            heap += segment.heapBytes();
         }
 
         boolean remove(Segment segment) {
             boolean removed = segments.remove(segment);
             if (removed) {
                 bytes -= segment.bytes;
-                heap -= segment.heap();
+                heap -= segment.heapBytes();
             }
             return removed;
         }
@@ -107,7 +107,7 @@ final class CacheIndex {
 
     Segment create(TieredObject object, long start) {
         return objects.computeIfAbsent(object, _ -> new HashMap<>(2)).computeIfAbsent(start / SEGMENT_BYTES, number -> {
-            Segment segment = new Segment(object, number, Long.toString(files++));
+            Segment segment = new Segment(object, number, Long.toString(nextFileNumber++));
             probation.add(segment);
             return segment;
         });
@@ -131,7 +131,7 @@ final class CacheIndex {
      * Records a read, and returns whether it repeats an earlier one. Sequential small reads within one block are not
      * repeats.
      */
-    boolean noteRead(Segment segment, long from, long to, boolean cached) {
+    boolean recordRead(Segment segment, long from, long to, boolean cached) {
         boolean repeated = cached && from < segment.readTo && to > segment.readFrom;
         Lru list = unlink(segment);
         if (list != null) {

@@ -23,7 +23,7 @@ final class CacheSweep {
      * A busy bucket's cached objects are all checked within this many one-second steps, which matches chunk garbage
      * collection.
      */
-    private static final int STEPS = 10;
+    private static final int STEPS_PER_SWEEP = 10;
     private static final int MIN_LOOKUPS = 64;
     private static final long UNKNOWN = -1;
 
@@ -34,14 +34,14 @@ final class CacheSweep {
     private final LinkedHashSet<TieredObject> due = new LinkedHashSet<>();
     /** The position of each cached bucket's change log at its last check. */
     private final Map<ContainerRef, Long> checked = new HashMap<>();
-    private int lookupsAStep = MIN_LOOKUPS;
+    private int lookupsPerStep = MIN_LOOKUPS;
 
     CacheSweep(ContainerRows directory, ChangeLog changes) {
         this.directory = directory;
         this.changes = changes;
     }
 
-    void added(TieredObject object) {
+    void recordAdded(TieredObject object) {
         added.add(object);
     }
 
@@ -64,8 +64,8 @@ final class CacheSweep {
             all.stream().filter(object -> changed.contains(object.bucket())).forEach(due::add);
             checked.keySet().retainAll(all.stream().map(TieredObject::bucket).collect(Collectors.toSet()));
         }
-        lookupsAStep = due.isEmpty() ? MIN_LOOKUPS : Math.max(lookupsAStep, Math.ceilDiv(due.size(), STEPS));
-        for (int i = 0; i < lookupsAStep && !due.isEmpty(); i++) {
+        lookupsPerStep = due.isEmpty() ? MIN_LOOKUPS : Math.max(lookupsPerStep, Math.ceilDiv(due.size(), STEPS_PER_SWEEP));
+        for (int i = 0; i < lookupsPerStep && !due.isEmpty(); i++) {
             TieredObject object = due.removeFirst();
             if (checked.getOrDefault(object.bucket(), UNKNOWN) == UNKNOWN || !exists(object)) {
                 gone.accept(object);
@@ -75,7 +75,7 @@ final class CacheSweep {
 
     private long position(ContainerRef bucket) {
         try {
-            return changes.page(bucket, Optional.empty(), 1).position();
+            return changes.listVersions(bucket, Optional.empty(), 1).position();
         } catch (ObjectStoreException _) {
             // The bucket may have been deleted.
             return UNKNOWN;

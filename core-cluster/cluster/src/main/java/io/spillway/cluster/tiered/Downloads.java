@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.location.RemoteChunks;
-import io.spillway.cluster.tiered.Blocks.Block;
+import io.spillway.cluster.tiered.BlockCursor.Block;
 import io.spillway.line.Download;
 import io.spillway.line.Lane;
 import io.spillway.line.TransferMemory;
@@ -27,12 +27,12 @@ import io.spillway.line.TransferMemory;
  */
 final class Downloads {
     /** This exceeds the size of an entry's header in a pack. Encryption adds a thousandth of the entry. */
-    private static final int BETWEEN_ENTRIES = 4 << 10;
+    private static final int MAX_ENTRY_GAP_BYTES = 4 << 10;
 
     private final RemoteChunks remote;
-    private final Map<Block, Place> places = new HashMap<>();
+    private final Map<Block, BlockSlot> slots = new HashMap<>();
 
-    private record Place(Request request, int offset, AtomicBoolean delivered) {}
+    private record BlockSlot(Request request, int offset, AtomicBoolean delivered) {}
 
     /** One download, which lives until the last claim on its blocks is closed. */
     private static final class Request {
@@ -53,12 +53,12 @@ final class Downloads {
     /** Keeps one block in memory. Close it once. */
     final class Claim implements AutoCloseable {
         private final Block block;
-        private final Place place;
+        private final BlockSlot slot;
 
-        private Claim(Block block, Place place) {
+        private Claim(Block block, BlockSlot slot) {
             this.block = block;
-            this.place = place;
-            place.request.claims++;
+            this.slot = slot;
+            slot.request.claims++;
         }
 
         Block block() {
@@ -66,33 +66,33 @@ final class Downloads {
         }
 
         Download download() {
-            return place.request.download;
+            return slot.request.download;
         }
 
         /** Notes a delivery of the block, and returns whether another reader has had it from this download. */
-        boolean wasDelivered() {
-            return place.delivered.getAndSet(true);
+        boolean markDelivered() {
+            return slot.delivered.getAndSet(true);
         }
 
         boolean hasArrived() {
-            return download().hasArrived(place.offset + block.length());
+            return download().hasArrived(slot.offset + block.length());
         }
 
         /** Waits for the block, and fills an empty buffer of its length. */
         void read(ByteBuffer target) throws IOException {
             while (target.hasRemaining()) {
-                download().read(place.offset + target.position(), target);
+                download().read(slot.offset + target.position(), target);
             }
         }
 
         @Override
         public void close() {
-            Request request = place.request;
+            Request request = slot.request;
             synchronized (Downloads.this) {
                 if (--request.claims > 0) {
                     return;
                 }
-                request.blocks.forEach(each -> places.computeIfPresent(each,
+                request.blocks.forEach(each -> slots.computeIfPresent(each,
                         (_, known) -> known.request.equals(request) ? null : known));
             }
             request.download.close();
@@ -100,8 +100,8 @@ final class Downloads {
     }
 
     synchronized boolean has(Block block) {
-        Place place = places.get(block);
-        return place != null && !place.request.download.hasFailed();
+        BlockSlot slot = slots.get(block);
+        return slot != null && !slot.request.download.hasFailed();
     }
 
     /**
@@ -115,12 +115,12 @@ final class Downloads {
         List<Block> missing = new ArrayList<>();
         for (Block block : blocks) {
             if (has(block)) {
-                claimed.accept(new Claim(block, Objects.requireNonNull(places.get(block))));
+                claimed.accept(new Claim(block, Objects.requireNonNull(slots.get(block))));
             } else if (!cached.test(block)) {
                 missing.add(block);
             }
         }
-        for (List<Block> together : requests(missing)) {
+        for (List<Block> together : groupIntoRequests(missing)) {
             Optional<Download> download = Download.start(lane, memory, together.stream().mapToInt(Block::length).sum(),
                     (offset, _) -> new RequestStream(remote, together, offset));
             if (download.isEmpty()) {
@@ -129,9 +129,9 @@ final class Downloads {
             Request request = new Request(download.get(), together);
             int offset = 0;
             for (Block block : together) {
-                Place place = new Place(request, offset, new AtomicBoolean());
-                places.put(block, place);
-                claimed.accept(new Claim(block, place));
+                BlockSlot slot = new BlockSlot(request, offset, new AtomicBoolean());
+                slots.put(block, slot);
+                claimed.accept(new Claim(block, slot));
                 offset += block.length();
             }
         }
@@ -139,7 +139,7 @@ final class Downloads {
     }
 
     /** One request fetches consecutive blocks of a metachunk, or whole metachunks that are neighbours in a pack. */
-    private static List<List<Block>> requests(List<Block> blocks) {
+    private static List<List<Block>> groupIntoRequests(List<Block> blocks) {
         Map<RemoteCopy, Long> bytes = blocks.stream()
                 .collect(Collectors.groupingBy(Block::copy, Collectors.summingLong(Block::length)));
         Predicate<RemoteCopy> whole = copy -> bytes.getOrDefault(copy, 0L) == copy.length();
@@ -161,6 +161,6 @@ final class Downloads {
         long gap = second.offset() - first.offset() - first.stored();
         return first.key().equals(second.key()) && first.target().equals(second.target())
                 && first.version().equals(second.version()) && first.etag().equals(second.etag()) && gap >= 0
-                && gap < BETWEEN_ENTRIES + first.stored() / 1000;
+                && gap < MAX_ENTRY_GAP_BYTES + first.stored() / 1000;
     }
 }

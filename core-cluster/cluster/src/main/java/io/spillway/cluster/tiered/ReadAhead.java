@@ -16,10 +16,10 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerRows;
 import io.spillway.cluster.directory.ObjectVersion;
-import io.spillway.cluster.tiered.Blocks.Block;
+import io.spillway.cluster.tiered.BlockCursor.Block;
 import io.spillway.cluster.tiered.Downloads.Claim;
 import io.spillway.line.Lane;
-import io.spillway.line.Window;
+import io.spillway.line.ReadAheadWindow;
 
 /**
  * One sequence of reads through a bucket, and what was fetched for its next ones. The tiered objects lie end to end in the order of
@@ -29,17 +29,17 @@ import io.spillway.line.Window;
  * skipped, and stays in the folder that holds all its reads. That keeps undelivered bytes under a tenth whenever it stops.
  */
 final class ReadAhead {
-    private static final int CLIENT_SHARE = 11;
+    private static final int CLIENT_PREFETCH_DIVISOR = 11;
     /** A client's concurrent requests may arrive out of order by up to this many positions. */
-    private static final int OUT_OF_ORDER = 32;
-    private static final int PAGE = 64;
+    private static final int MAX_REORDERED_REQUESTS = 32;
+    private static final int PAGE_SIZE = 64;
     /** Bounds the memory for tiny objects, and the rows that one read lists among local ones. */
     private static final int MAX_OBJECTS = 1024;
 
     private final TieredReads reads;
-    private final TieredReads.Reader reader;
+    private final TieredReads.ReaderKind reader;
     private final ContainerRef bucket;
-    private final Window window = new Window();
+    private final ReadAheadWindow window = new ReadAheadWindow();
     private final NavigableMap<Long, TieredObject> objects = new TreeMap<>();
     private final Map<TieredObject, Long> positions = new HashMap<>();
     /** The claims on prefetched blocks, each with its position in the sequence. */
@@ -56,7 +56,7 @@ final class ReadAhead {
     private boolean closed;
     private volatile long lastUse = System.nanoTime();
 
-    ReadAhead(TieredReads reads, TieredReads.Reader reader, TieredObject first, long from) {
+    ReadAhead(TieredReads reads, TieredReads.ReaderKind reader, TieredObject first, long from) {
         this.reads = reads;
         this.reader = reader;
         bucket = first.bucket();
@@ -73,7 +73,7 @@ final class ReadAhead {
         listedEnd += object.size();
     }
 
-    Window window() {
+    ReadAheadWindow window() {
         return window;
     }
 
@@ -86,13 +86,13 @@ final class ReadAhead {
     }
 
     /** The bytes that this sequence has read, if the request is near its end; otherwise -1. */
-    long weightFor(TieredReads.Reader asking, TieredObject object, ByteRange range) {
+    long weightFor(TieredReads.ReaderKind asking, TieredObject object, ByteRange range) {
         if (asking != reader || !object.bucket().equals(bucket)) {
             return -1;
         }
         synchronized (this) {
-            for (int listed = 0; !positions.containsKey(object) && listed < 4 * PAGE
-                    && objects.tailMap(frontier).size() < OUT_OF_ORDER && list(); listed += PAGE) {
+            for (int listed = 0; !positions.containsKey(object) && listed < 4 * PAGE_SIZE
+                    && objects.tailMap(frontier).size() < MAX_REORDERED_REQUESTS && listNextPage(); listed += PAGE_SIZE) {
                 // Keep listing until the next objects are known.
             }
             Long position = positions.get(object);
@@ -100,21 +100,21 @@ final class ReadAhead {
                 return -1;
             }
             long distance = Math.abs(position + range.offset() - frontier);
-            return distance <= Math.max(slack(), OUT_OF_ORDER * range.length()) ? requested : -1;
+            return distance <= Math.max(reorderTolerance(), MAX_REORDERED_REQUESTS * range.length()) ? requested : -1;
         }
     }
 
-    private long slack() {
-        return OUT_OF_ORDER * (requested / Math.max(1, advances));
+    private long reorderTolerance() {
+        return MAX_REORDERED_REQUESTS * (requested / Math.max(1, advances));
     }
 
     /** Counts a request, and returns the position of its end. */
-    synchronized long add(TieredObject object, ByteRange range) {
+    synchronized long recordRequest(TieredObject object, ByteRange range) {
         long end = positions.getOrDefault(object, -object.size()) + range.end();
         long gap = end - range.length() - frontier;
         // Small ranges get the rest of a fetched block from the cache, unseen here.
-        if (gap > 0 && gap < Blocks.BYTES && reads.cache(reader)
-                .filter(cache -> cache.holds(object, range.offset() - Blocks.BYTES, Blocks.BYTES)).isPresent()) {
+        if (gap > 0 && gap < BlockCursor.BLOCK_BYTES && reads.cache(reader)
+                .filter(cache -> cache.contains(object, range.offset() - BlockCursor.BLOCK_BYTES, BlockCursor.BLOCK_BYTES)).isPresent()) {
             requested += gap;
         }
         advances += end > frontier ? 1 : 0;
@@ -125,13 +125,13 @@ final class ReadAhead {
                 && !(folder.endsWith("/") && object.key().value().startsWith(folder))) {
             folder = folder.substring(0, folder.lastIndexOf('/', folder.length() - 2) + 1);
         }
-        if (advances % OUT_OF_ORDER == 0) {
-            forgetBefore(end - range.length() - 2 * slack());
+        if (advances % MAX_REORDERED_REQUESTS == 0) {
+            discardBefore(end - range.length() - 2 * reorderTolerance());
         }
         return end;
     }
 
-    private void forgetBefore(long position) {
+    private void discardBefore(long position) {
         while (objects.size() > 1 && (objects.size() > 4 * MAX_OBJECTS
                 || objects.firstKey() + objects.firstEntry().getValue().size() < position)) {
             positions.remove(objects.pollFirstEntry().getValue());
@@ -144,16 +144,16 @@ final class ReadAhead {
     }
 
     /** Subtracts the bytes that an ended request never delivered. */
-    synchronized void unread(long bytes) {
+    synchronized void subtractUndelivered(long bytes) {
         requested = Math.max(0, requested - bytes);
     }
 
     synchronized boolean isSequential() {
-        return advances > 1 && allowance(0) > 0;
+        return advances > 1 && prefetchBudget(0) > 0;
     }
 
-    private long allowance(long unread) {
-        return (requested - unread) / (reader == TieredReads.Reader.CLIENT ? CLIENT_SHARE : 1)
+    private long prefetchBudget(long unread) {
+        return (requested - unread) / (reader == TieredReads.ReaderKind.CLIENT ? CLIENT_PREFETCH_DIVISOR : 1)
                 - (frontier - start - requested);
     }
 
@@ -168,19 +168,19 @@ final class ReadAhead {
     /**
      * Fetches what follows the farthest request.
      *
-     * @param end of the calling request, as {@link #add} has returned it
+     * @param end of the calling request, as {@link #recordRequest} has returned it
      * @param unread bytes of that request
      */
-    synchronized void fetch(long end, long unread, Lane lane) {
-        long ahead = Math.min(allowance(unread), window.bytes() - unread);
+    synchronized void prefetch(long end, long unread, Lane lane) {
+        long ahead = Math.min(prefetchBudget(unread), window.bytes() - unread);
         if (closed || end < frontier || advances < 2 || ahead <= 0) {
             return;
         }
         // With half of the allowance in each request, the next is on its way while one is read.
-        long size = Math.min(Window.range(ahead), ahead / 2);
+        long size = Math.min(ReadAheadWindow.range(ahead), ahead / 2);
         fetchedEnd = Math.max(fetchedEnd, frontier);
         while (fetchedEnd + size <= frontier + ahead && claims.size() < MAX_OBJECTS / 2) {
-            List<Block> blocks = next(size, lane);
+            List<Block> blocks = nextBlocks(size, lane);
             if (blocks.isEmpty()) {
                 return;
             }
@@ -194,11 +194,11 @@ final class ReadAhead {
         }
     }
 
-    private List<Block> next(long size, Lane lane) {
+    private List<Block> nextBlocks(long size, Lane lane) {
         List<Block> blocks = new ArrayList<>();
         long at = fetchedEnd;
         while (blocks.size() < MAX_OBJECTS / 4) {
-            for (int listed = 0; at >= listedEnd && listed < MAX_OBJECTS && list(); listed += PAGE) {
+            for (int listed = 0; at >= listedEnd && listed < MAX_OBJECTS && listNextPage(); listed += PAGE_SIZE) {
                 // Keep listing until a tiered object appears.
             }
             Map.Entry<Long, TieredObject> entry = objects.floorEntry(at);
@@ -212,7 +212,7 @@ final class ReadAhead {
             if (!blocks.isEmpty() && object.size() > room) {
                 break;
             }
-            List<Block> more = new Blocks(reads.directory(), object, at - entry.getKey(), object.size(), List.of())
+            List<Block> more = new BlockCursor(reads.directory(), object, at - entry.getKey(), object.size(), List.of())
                     .peek(room);
             // Another target has a lane of its own, or none.
             if (more.isEmpty() || !reads.lane(reader, more.getFirst().copy()).equals(Optional.of(lane))) {
@@ -230,17 +230,17 @@ final class ReadAhead {
     /**
      * Lists the next page, skipping local and cached objects, whose reads bypass this class. Returns false at the end.
      */
-    private boolean list() {
+    private boolean listNextPage() {
         if (listAfter.isEmpty()) {
             return false;
         }
         try {
             ContainerRows.VersionPage page = reads.directory().list(bucket,
-                    new ListRequest("", "", listAfter.get(), PAGE));
+                    new ListRequest("", "", listAfter.get(), PAGE_SIZE));
             for (ObjectVersion version : page.versions()) {
                 var object = new TieredObject(bucket, version.key(), version.version(), version.head().storedSize());
                 if (object.size() > 0 && !version.storageClass().equals(ObjectStat.STANDARD)
-                        && reads.cache(reader).filter(cache -> cache.holdsAll(object)).isEmpty()) {
+                        && reads.cache(reader).filter(cache -> cache.containsAll(object)).isEmpty()) {
                     append(object);
                 }
             }

@@ -35,20 +35,20 @@ import org.slf4j.LoggerFactory;
 public final class ReadCache implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ReadCache.class);
     /** The cache takes a tenth of the free space above this, so it is gone before a write lacks space. */
-    private static final long RESERVE = 1L << 30;
+    private static final long RESERVE_BYTES = 1L << 30;
     private static final int SHARE_OF_FREE_SPACE = 10;
-    private static final Duration UPKEEP_EVERY = Duration.ofSeconds(1);
+    private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
 
     private final Path folder;
     private final long size;
     private final LongSupplier freeSpace;
     private final CacheSweep sweep;
     private final CacheIndex index = new CacheIndex();
-    private final Map<String, Use> uses = new ConcurrentHashMap<>();
+    private final Map<String, HitStatistics> statistics = new ConcurrentHashMap<>();
     private long capacity;
     /** Grows when the cache is cleared, which shuts out the reads that were running. */
     private long generation;
-    private volatile Runnable cleared = () -> {};
+    private volatile Runnable clearListener = () -> {};
     private boolean warned;
     private boolean closed;
     private @Nullable PeriodicTask upkeep;
@@ -60,9 +60,9 @@ public final class ReadCache implements AutoCloseable {
      * @param misses reads that got bytes from the target; one read can be both
      * @param savedBytes of egress: the hits as the target stores them
      */
-    public record Use(long hits, long hitBytes, long misses, long missBytes, long savedBytes) {
-        public Use plus(Use other) {
-            return new Use(hits + other.hits, hitBytes + other.hitBytes, misses + other.misses,
+    public record HitStatistics(long hits, long hitBytes, long misses, long missBytes, long savedBytes) {
+        public HitStatistics plus(HitStatistics other) {
+            return new HitStatistics(hits + other.hits, hitBytes + other.hitBytes, misses + other.misses,
                     missBytes + other.missBytes, savedBytes + other.savedBytes);
         }
     }
@@ -93,12 +93,12 @@ public final class ReadCache implements AutoCloseable {
 
     /** The configured size, or less while the disk is short of space. */
     public long capacity() {
-        return Math.clamp((freeSpace.getAsLong() + bytes() - RESERVE) / SHARE_OF_FREE_SPACE, 0, size);
+        return Math.clamp((freeSpace.getAsLong() + bytes() - RESERVE_BYTES) / SHARE_OF_FREE_SPACE, 0, size);
     }
 
     /** Returns the hit and miss statistics by target. */
-    public Map<String, Use> uses() {
-        return Map.copyOf(uses);
+    public Map<String, HitStatistics> statistics() {
+        return Map.copyOf(statistics);
     }
 
     public void clear() {
@@ -108,11 +108,11 @@ public final class ReadCache implements AutoCloseable {
             all = index.evict(0);
         }
         remove(all);
-        cleared.run();
+        clearListener.run();
     }
 
     void onClear(Runnable listener) {
-        cleared = listener;
+        clearListener = listener;
     }
 
     /** Yields space, and removes the data of deleted objects. Runs every second once the cache is in use. */
@@ -139,19 +139,19 @@ public final class ReadCache implements AutoCloseable {
         return index.segments(object);
     }
 
-    synchronized boolean holds(TieredObject object, long start, int length) {
+    synchronized boolean contains(TieredObject object, long start, int length) {
         Segment segment = index.find(object, start);
         return segment != null && segment.checksum(new Extent(start, length)) != null;
     }
 
-    synchronized boolean holdsAll(TieredObject object) {
+    synchronized boolean containsAll(TieredObject object) {
         return index.bytes(object) >= object.size();
     }
 
     synchronized Access access(TieredObject object, String target) {
         if (upkeep == null && size > 0 && !closed) {
             capacity = capacity();
-            upkeep = PeriodicTask.diskBound("maintain the read cache", UPKEEP_EVERY, this::maintain).start();
+            upkeep = PeriodicTask.diskBound("maintain the read cache", MAINTENANCE_INTERVAL, this::maintain).start();
         }
         return new Access(object, target, generation);
     }
@@ -160,14 +160,14 @@ public final class ReadCache implements AutoCloseable {
     final class Access {
         private final TieredObject object;
         private final String target;
-        private final long begunIn;
+        private final long startGeneration;
         private boolean hasHit;
         private boolean hasMissed;
 
-        private Access(TieredObject object, String target, long begunIn) {
+        private Access(TieredObject object, String target, long startGeneration) {
             this.object = object;
             this.target = target;
-            this.begunIn = begunIn;
+            this.startGeneration = startGeneration;
         }
 
         /** Reads an extent. Returns false unless exactly this extent is cached and intact. */
@@ -200,8 +200,8 @@ public final class ReadCache implements AutoCloseable {
         void write(long start, ByteBuffer buffer) {
             Segment segment;
             synchronized (ReadCache.this) {
-                if (closed || begunIn != generation || capacity < buffer.limit()
-                        || holds(object, start, buffer.limit())) {
+                if (closed || startGeneration != generation || capacity < buffer.limit()
+                        || contains(object, start, buffer.limit())) {
                     return;
                 }
                 segment = index.create(object, start);
@@ -217,7 +217,7 @@ public final class ReadCache implements AutoCloseable {
                         unwanted = index.evict(capacity);
                     }
                 }
-                sweep.added(object);
+                sweep.recordAdded(object);
             } catch (IOException e) {
                 warn(e);
             }
@@ -229,17 +229,17 @@ public final class ReadCache implements AutoCloseable {
         *
         * @param cached whether this read has not fetched them
         */
-        void delivered(RemoteCopy copy, long start, long from, long to, boolean cached) {
+        void recordDelivery(RemoteCopy copy, long start, long from, long to, boolean cached) {
             boolean hit;
             synchronized (ReadCache.this) {
                 Segment segment = index.find(object, start);
-                hit = segment != null && index.noteRead(segment, from, to, cached);
+                hit = segment != null && index.recordRead(segment, from, to, cached);
             }
-            uses.merge(target,
+            statistics.merge(target,
                     hit
-                            ? new Use(hasHit ? 0 : 1, to - from, 0, 0, (to - from) * copy.stored() / copy.length())
-                            : new Use(0, 0, hasMissed ? 0 : 1, to - from, 0),
-                    Use::plus);
+                            ? new HitStatistics(hasHit ? 0 : 1, to - from, 0, 0, (to - from) * copy.stored() / copy.length())
+                            : new HitStatistics(0, 0, hasMissed ? 0 : 1, to - from, 0),
+                    HitStatistics::plus);
             hasHit |= hit;
             hasMissed |= !hit;
         }

@@ -10,7 +10,7 @@ import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.location.RemoteChunks;
 import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.tiered.Blocks.Block;
+import io.spillway.cluster.tiered.BlockCursor.Block;
 import io.spillway.line.BulkInput;
 
 /** The blocks of one request, decrypted and decompressed. A failure of the target is the cause of the {@link IOException}. */
@@ -31,7 +31,7 @@ final class RequestStream extends BulkInput {
                         (range, more) -> new ByteRange(range.offset(), range.length() + more.length()));
             }
         }
-        remote = ranges.size() > 1 ? target.upTo(blocks.getLast().copy()) : target::open;
+        remote = ranges.size() > 1 ? target.openSpanUpTo(blocks.getLast().copy()) : target::open;
         try {
             current = openNext();
         } catch (IOException e) {

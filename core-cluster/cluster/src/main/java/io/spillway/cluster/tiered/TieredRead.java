@@ -14,13 +14,13 @@ import io.spillway.cluster.api.object.ObjectContent.ByteRange;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.chunk.BlockChecksums;
 import io.spillway.cluster.directory.Metachunk;
-import io.spillway.cluster.tiered.Blocks.Block;
+import io.spillway.cluster.tiered.BlockCursor.Block;
 import io.spillway.cluster.tiered.Downloads.Claim;
 import io.spillway.line.Download;
 import io.spillway.line.Lane;
 import io.spillway.line.SingleStream;
 import io.spillway.line.TransferMemory;
-import io.spillway.line.Window;
+import io.spillway.line.ReadAheadWindow;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,30 +29,30 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TieredRead implements AutoCloseable {
     /** A direct request ends after this many bytes, and then prefetching is tried again. */
-    private static final int MAX_DIRECT = 4 * Window.MAX_RANGE;
+    private static final int MAX_DIRECT_BYTES = 4 * ReadAheadWindow.MAX_RANGE;
 
     private final TieredReads reads;
-    private final TieredReads.Reader reader;
+    private final TieredReads.ReaderKind reader;
     private final TieredObject object;
     private final long end;
     private final Lane lane;
     private final Optional<ReadCache.Access> cache;
-    private final Function<Metachunk, Direct> directReads;
+    private final Function<Metachunk, DirectReader> directReads;
     /** The claimed blocks, by their offset in the object. */
     private final NavigableMap<Long, Claim> claims = new TreeMap<>();
-    private @Nullable Fetching fetching;
-    private @Nullable Direct direct;
+    private @Nullable FetchState fetching;
+    private @Nullable DirectReader direct;
     private long directEnd;
     private boolean streaming;
     private @Nullable Download awaited;
-    private @Nullable ByteBuffer held;
-    private long heldStart;
-    private long heldEnd;
-    private boolean heldWasCached;
+    private @Nullable ByteBuffer blockBuffer;
+    private long bufferStart;
+    private long bufferEnd;
+    private boolean bufferWasCached;
     private long delivered;
 
     /** The store's own reader of a metachunk. It verifies, tries the other copy of a pair, and names what is wrong. */
-    public interface Direct extends AutoCloseable {
+    public interface DirectReader extends AutoCloseable {
         int read(long offset, int wanted, long end, ByteBuffer target) throws ObjectStoreException;
 
         @Override
@@ -66,10 +66,10 @@ public final class TieredRead implements AutoCloseable {
      * @param split whether it is worth several requests
      * @param mayStream whether it uses a {@link SingleStream} if the target is near
      */
-    private record Fetching(ReadAhead sequence, long sequenceEnd, Blocks blocks, boolean split, boolean mayStream) {}
+    private record FetchState(ReadAhead sequence, long sequenceEnd, BlockCursor blocks, boolean split, boolean mayStream) {}
 
-    TieredRead(TieredReads reads, TieredReads.Reader reader, TieredObject object, long end, Lane lane,
-            Optional<ReadCache.Access> cache, Function<Metachunk, Direct> directReads) {
+    TieredRead(TieredReads reads, TieredReads.ReaderKind reader, TieredObject object, long end, Lane lane,
+            Optional<ReadCache.Access> cache, Function<Metachunk, DirectReader> directReads) {
         this.reads = reads;
         this.reader = reader;
         this.object = object;
@@ -81,36 +81,36 @@ public final class TieredRead implements AutoCloseable {
 
     /** Reads at least one byte at this position of the object, which is in the metachunk. Positions only increase. */
     public int read(Metachunk at, RemoteCopy copy, long position, ByteBuffer target) throws ObjectStoreException {
-        if (held == null) {
-            held = reads.buffers().take().orElseThrow(() -> new ObjectStoreException.Unavailable(
+        if (blockBuffer == null) {
+            blockBuffer = reads.buffers().borrow().orElseThrow(() -> new ObjectStoreException.Unavailable(
                     "too many reads are running on this node", Duration.ofSeconds(1)));
         }
-        if (position >= heldEnd) {
-            hold(at, Block.at(object, at, copy, position), position, held);
-            heldEnd = heldStart + held.limit();
+        if (position >= bufferEnd) {
+            loadBlock(at, Block.at(object, at, copy, position), position, blockBuffer);
+            bufferEnd = bufferStart + blockBuffer.limit();
             if (cache.isPresent()) {
-                cache.get().delivered(copy, heldStart, position, Math.min(end, heldEnd), heldWasCached);
+                cache.get().recordDelivery(copy, bufferStart, position, Math.min(end, bufferEnd), bufferWasCached);
             }
         }
-        int count = (int) Math.min(Math.min(end, heldEnd) - position, target.remaining());
-        target.put(held.slice((int) (position - heldStart), count));
+        int count = (int) Math.min(Math.min(end, bufferEnd) - position, target.remaining());
+        target.put(blockBuffer.slice((int) (position - bufferStart), count));
         delivered = position + count;
         return count;
     }
 
-    private void hold(Metachunk at, Block block, long position, ByteBuffer buffer) throws ObjectStoreException {
-        boolean isShort = end - position < Math.min(Blocks.BYTES, at.length()) && end <= at.offset() + at.length()
+    private void loadBlock(Metachunk at, Block block, long position, ByteBuffer buffer) throws ObjectStoreException {
+        boolean isShort = end - position < Math.min(BlockCursor.BLOCK_BYTES, at.length()) && end <= at.offset() + at.length()
                 && direct == null;
-        heldWasCached = direct == null && !claims.containsKey(block.start())
-                && (fromCache(block.start(), block.length(), buffer)
-                        || isShort && fromCache(position, (int) (end - position), buffer));
-        if (heldWasCached) {
+        bufferWasCached = direct == null && !claims.containsKey(block.start())
+                && (readFromCache(block.start(), block.length(), buffer)
+                        || isShort && readFromCache(position, (int) (end - position), buffer));
+        if (bufferWasCached) {
             return;
         }
-        Fetching from = fetching(at, position);
+        FetchState from = ensureFetchState(at, position);
         from.sequence.touch();
-        if (isShort && !reads.isOnItsWay(block) && !from.sequence.isSequential() && reads.verifiesRanges(block)) {
-            heldStart = position;
+        if (isShort && !reads.hasDownload(block) && !from.sequence.isSequential() && reads.verifiesRanges(block)) {
+            bufferStart = position;
             readDirectly(at, end, buffer.clear().limit((int) (end - position)));
             cache.ifPresent(access -> access.write(position, buffer));
             return;
@@ -127,18 +127,18 @@ public final class TieredRead implements AutoCloseable {
         }
         // The claim outlasts the write to the cache, so that another reader finds the block in one of the two.
         try (Claim claim = claims.remove(block.start())) {
-            heldWasCached = claim == null && direct == null && fromCache(block.start(), block.length(), buffer);
-            if (heldWasCached) {
+            bufferWasCached = claim == null && direct == null && readFromCache(block.start(), block.length(), buffer);
+            if (bufferWasCached) {
                 return;
             }
-            heldStart = block.start();
-            if (claim == null || !fromDownload(from, at, claim, buffer.clear().limit(block.length()))) {
-                long last = Math.min(Math.min(end, block.start() + MAX_DIRECT), at.offset() + at.length()) - 1;
+            bufferStart = block.start();
+            if (claim == null || !readFromDownload(from, at, claim, buffer.clear().limit(block.length()))) {
+                long last = Math.min(Math.min(end, block.start() + MAX_DIRECT_BYTES), at.offset() + at.length()) - 1;
                 readDirectly(at, Math.min(Block.at(object, at, block.copy(), last).end(),
                         claims.isEmpty() ? Long.MAX_VALUE : claims.firstKey()), buffer.clear().limit(block.length()));
                 from.blocks.skipTo(directEnd);
             } else {
-                heldWasCached = claim.wasDelivered();
+                bufferWasCached = claim.markDelivered();
             }
             cache.ifPresent(access -> access.write(block.start(), buffer));
         }
@@ -147,7 +147,7 @@ public final class TieredRead implements AutoCloseable {
     /** Reads the block from one request for the rest of the metachunk. A near target is as fast as the cache. */
     private void streamUncached(Metachunk at, Block block, ByteBuffer buffer) throws ObjectStoreException {
         streaming = true;
-        heldStart = block.start();
+        bufferStart = block.start();
         long until = Block.at(object, at, block.copy(), Math.min(end, at.offset() + at.length()) - 1).end();
         lane.singleStream().measure(() -> {
             readDirectly(at, until, buffer.clear().limit(block.length()));
@@ -155,30 +155,30 @@ public final class TieredRead implements AutoCloseable {
         });
     }
 
-    private boolean fromCache(long start, int length, ByteBuffer buffer) {
-        heldStart = start;
+    private boolean readFromCache(long start, int length, ByteBuffer buffer) {
+        bufferStart = start;
         return cache.isPresent() && cache.get().read(start, buffer.clear().limit(length));
     }
 
-    private Fetching fetching(Metachunk at, long position) {
+    private FetchState ensureFetchState(Metachunk at, long position) {
         if (fetching == null) {
             ByteRange range = new ByteRange(position, end - position);
             ReadAhead sequence = reads.sequenceOf(reader, object, range);
-            fetching = new Fetching(sequence, sequence.add(object, range),
-                    new Blocks(reads.directory(), object, position, end, List.of(at)),
-                    range.length() > Window.MAX_RANGE || sequence.isSequential(),
-                    reader == TieredReads.Reader.CLIENT && range.length() >= SingleStream.MIN_BYTES);
+            fetching = new FetchState(sequence, sequence.recordRequest(object, range),
+                    new BlockCursor(reads.directory(), object, position, end, List.of(at)),
+                    range.length() > ReadAheadWindow.MAX_RANGE || sequence.isSequential(),
+                    reader == TieredReads.ReaderKind.CLIENT && range.length() >= SingleStream.MIN_BYTES);
             delivered = position;
         }
         return fetching;
     }
 
-    private void fetchAhead(Fetching from, long position) {
-        Window window = from.sequence.window();
+    private void fetchAhead(FetchState from, long position) {
+        ReadAheadWindow window = from.sequence.window();
         from.blocks.skipTo(position);
         while (from.blocks.position() < end && from.blocks.position() - position < window.bytes()) {
             List<Block> blocks = from.blocks
-                    .peek(from.split ? window.nextRange() : Window.MAX_RANGE + Blocks.BYTES);
+                    .peek(from.split ? window.nextRange() : ReadAheadWindow.MAX_RANGE + BlockCursor.BLOCK_BYTES);
             if (blocks.isEmpty()) {
                 return;
             }
@@ -193,21 +193,21 @@ public final class TieredRead implements AutoCloseable {
             from.blocks.skipTo(blocks.getLast().end());
         }
         if (from.blocks.position() >= end) {
-            from.sequence.fetch(from.sequenceEnd, end - position, lane);
+            from.sequence.prefetch(from.sequenceEnd, end - position, lane);
         }
     }
 
-    private boolean fromDownload(Fetching from, Metachunk at, Claim claim, ByteBuffer buffer)
+    private boolean readFromDownload(FetchState from, Metachunk at, Claim claim, ByteBuffer buffer)
             throws ObjectStoreException.Unavailable {
         Download download = claim.download();
         boolean failedBefore = download.hasFailed();
         if (!claim.hasArrived() && !download.equals(awaited)) {
             awaited = download;
-            from.sequence.window().grow(download.length(), Window.max(lane, TransferMemory.NODE));
+            from.sequence.window().grow(download.length(), ReadAheadWindow.max(lane, TransferMemory.NODE));
         }
         try {
             claim.read(buffer);
-            return BlockChecksums.fromBytes(at.blocks().bytes()).matches((int) (claim.block().offset() / Blocks.BYTES),
+            return BlockChecksums.fromBytes(at.blocks().bytes()).matches((int) (claim.block().offset() / BlockCursor.BLOCK_BYTES),
                     buffer.flip());
         } catch (IOException e) {
             // Asking again would double the client's wait for a target that is down. An older failure may be over.
@@ -221,7 +221,7 @@ public final class TieredRead implements AutoCloseable {
         }
     }
 
-    /** Fills the buffer from {@link #heldStart} on. A request that it has to open goes up to {@code until}. */
+    /** Fills the buffer from {@link #bufferStart} on. A request that it has to open goes up to {@code until}. */
     private void readDirectly(Metachunk at, long until, ByteBuffer buffer) throws ObjectStoreException {
         if (direct == null) {
             direct = directReads.apply(at);
@@ -229,11 +229,11 @@ public final class TieredRead implements AutoCloseable {
         }
         try {
             while (buffer.hasRemaining()) {
-                direct.read(heldStart + buffer.position() - at.offset(), buffer.remaining(), directEnd - at.offset(),
+                direct.read(bufferStart + buffer.position() - at.offset(), buffer.remaining(), directEnd - at.offset(),
                         buffer);
             }
         } finally {
-            if (buffer.hasRemaining() || heldStart + buffer.limit() == directEnd) {
+            if (buffer.hasRemaining() || bufferStart + buffer.limit() == directEnd) {
                 closeDirect();
             }
         }
@@ -245,13 +245,13 @@ public final class TieredRead implements AutoCloseable {
         claims.reversed().values().forEach(Claim::close);
         claims.clear();
         if (fetching != null) {
-            fetching.sequence.unread(end - delivered);
+            fetching.sequence.subtractUndelivered(end - delivered);
             fetching = null;
         }
         closeDirect();
-        if (held != null) {
-            reads.buffers().give(held);
-            held = null;
+        if (blockBuffer != null) {
+            reads.buffers().release(blockBuffer);
+            blockBuffer = null;
         }
     }
 

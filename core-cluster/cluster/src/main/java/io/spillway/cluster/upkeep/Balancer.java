@@ -41,11 +41,11 @@ public final class Balancer {
 
     private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
     /** The threshold is just under five percentage points, so that new writes do not restart balancing at once. */
-    private static final double GAP = 0.045;
+    private static final double IMBALANCE_THRESHOLD = 0.045;
     /**
      * Utilisation is measured again after this fraction of a volume has moved, since other nodes fill the same volumes.
      */
-    private static final double STEP = 0.005;
+    private static final double REMEASURE_FRACTION = 0.005;
     /** The default rate limit is a third of a hard disk's write throughput. */
     private static final long DEFAULT_RATE = 50 << 20;
     /** The backoff after a run in which placement rules allowed no move. */
@@ -56,8 +56,8 @@ public final class Balancer {
     private final RepairPlanner planner;
     private final ChunkRepairer repairer;
     final Job job;
-    private String state = "";
-    private Instant next = Instant.MIN;
+    private String topology = "";
+    private Instant nextRunAt = Instant.MIN;
 
     public Balancer(ChunkDirectory directory, Conscience conscience, StoragePolicies policies, NodeId self,
             InstantSource clock, RandomGenerator random) {
@@ -66,27 +66,27 @@ public final class Balancer {
         this.job = new Job(NAME, directory, self, clock);
         this.planner = new RepairPlanner(directory, conscience, policies, clock, random);
         this.repairer = new ChunkRepairer(planner, job);
-        job.limitByDefault(DEFAULT_RATE);
+        job.setDefaultRateLimit(DEFAULT_RATE);
     }
 
     /** Does nothing while a node is unreachable. */
     public synchronized void runIfDue() throws InterruptedException {
         Instant begun = planner.clock().instant();
-        if (conscience.hasOneVolume() || conscience.missesNode()
-                || (begun.isBefore(next) && state.equals(conscience.state()))) {
+        if (conscience.hasOneVolume() || conscience.hasUnresponsiveNode()
+                || (begun.isBefore(nextRunAt) && topology.equals(conscience.topologyFingerprint()))) {
             return;
         }
-        state = conscience.state();
-        Round round = new Round();
-        next = begun.plus(Duration.between(begun, planner.clock().instant()).multipliedBy(100));
-        if (!round.sources().isEmpty() || (job.state().ended().isEmpty() && !job.state().reason().isEmpty())) {
-            boolean ended = job.run("uneven", round);
-            next = ended && job.state().count(BYTES) == 0 ? planner.clock().instant().plus(STUCK_PAUSE) : Instant.MIN;
+        topology = conscience.topologyFingerprint();
+        BalancePass pass = new BalancePass();
+        nextRunAt = begun.plus(Duration.between(begun, planner.clock().instant()).multipliedBy(100));
+        if (!pass.sources().isEmpty() || (job.currentProgress().ended().isEmpty() && !job.currentProgress().reason().isEmpty())) {
+            boolean ended = job.run("uneven", pass);
+            nextRunAt = ended && job.currentProgress().count(BYTES) == 0 ? planner.clock().instant().plus(STUCK_PAUSE) : Instant.MIN;
         }
     }
 
     /** One walk over the chunks of the fuller volumes. */
-    private final class Round implements Job.Visitor {
+    private final class BalancePass implements Job.Visitor {
         private final ChunkRepairer.Batch batch = new ChunkRepairer.Batch();
         /** Bytes on each volume, including this node's moves. */
         private final Map<VolumeId, Long> used = new HashMap<>();
@@ -96,7 +96,7 @@ public final class Balancer {
         private double pending;
         private double unmeasured;
 
-        Round() {
+        BalancePass() {
             measure();
         }
 
@@ -126,35 +126,35 @@ public final class Balancer {
         }
 
         /** Whether a move narrows a gap without reversing it. Other programs' files count through the free space. */
-        private boolean helps(VolumeScore from, VolumeScore to, long bytes) {
+        private boolean improvesBalance(VolumeScore from, VolumeScore to, long bytes) {
             return isMeasured && to.score() > 0 && to.slots().equals(from.slots())
-                    && utilisation(from, 0) - utilisation(to, 0) >= GAP
+                    && utilisation(from, 0) - utilisation(to, 0) >= IMBALANCE_THRESHOLD
                     && utilisation(to, bytes) < utilisation(from, 0)
-                    && to.status().freeBytes() > GAP * to.status().totalBytes();
+                    && to.status().freeBytes() > IMBALANCE_THRESHOLD * to.status().totalBytes();
         }
 
         Set<VolumeId> sources() {
             List<VolumeScore> all = conscience.scores();
             return all.stream()
-                    .filter(from -> conscience.isThisNode(from.volume().node()) && from.reading() > 0
-                            && all.stream().anyMatch(to -> helps(from, to, 0)))
+                    .filter(from -> conscience.isThisNode(from.volume().node()) && from.readScore() > 0
+                            && all.stream().anyMatch(to -> improvesBalance(from, to, 0)))
                     .map(from -> from.volume().id()).collect(Collectors.toSet());
         }
 
         @Override
-        public List<Copies> page(ContainerRef ref, String owner, int index)
+        public List<Copies> nextPage(ContainerRef ref, String owner, int index)
                 throws ObjectStoreException, InterruptedException {
-            await();
+            awaitPending();
             container = ref;
             Set<VolumeId> sources = sources();
-            return sources.isEmpty() ? List.of() : directory.reverse().on(sources, ref, owner, index, Job.PAGE);
+            return sources.isEmpty() ? List.of() : directory.reverse().pageOnVolumes(sources, ref, owner, index, Job.PAGE_SIZE);
         }
 
         @Override
         public void visit(ContainerRef ref, Copies copies) throws InterruptedException {
             RepairGoal goal = planner.goal(copies, 1);
             Optional<VolumeScore> fullest = goal.good().stream()
-                    .filter(file -> conscience.isThisNode(conscience.located(file).node()))
+                    .filter(file -> conscience.isThisNode(conscience.withCurrentNode(file).node()))
                     .flatMap(file -> conscience.scoreOf(file.volume()).stream())
                     .max(Comparator.comparingDouble(volume -> utilisation(volume, 0)));
             if (fullest.isEmpty() || !planner.isMet(goal)) {
@@ -164,47 +164,47 @@ public final class Balancer {
                     .findFirst().orElseThrow();
             long bytes = RepairGoal.digest(copies).of(file).length();
             Map<Boolean, List<VolumeScore>> targets = conscience.scores().stream()
-                    .collect(Collectors.partitioningBy(to -> helps(fullest.get(), to, bytes)));
+                    .collect(Collectors.partitioningBy(to -> improvesBalance(fullest.get(), to, bytes)));
             OptionalLong smallest = targets.getOrDefault(true, List.of()).stream()
                     .mapToLong(to -> to.status().totalBytes()).min();
             if (smallest.isPresent()) {
                 pending += bytes / (double) Math.min(smallest.getAsLong(), fullest.get().status().totalBytes());
-                if (batch.add(goal.moving(file, targets.getOrDefault(false, List.of()).stream()
-                        .map(to -> to.volume().id()).collect(Collectors.toSet()))) || pending >= STEP) {
-                    await();
+                if (batch.add(goal.withMove(file, targets.getOrDefault(false, List.of()).stream()
+                        .map(to -> to.volume().id()).collect(Collectors.toSet()))) || pending >= REMEASURE_FRACTION) {
+                    awaitPending();
                 }
             }
         }
 
         @Override
-        public void await() throws InterruptedException {
+        public void awaitPending() throws InterruptedException {
             List<RepairGoal> goals = batch.drain();
             if (goals.isEmpty()) {
                 return;
             }
             try {
-                repairer.repair(Objects.requireNonNull(container), goals).forEach(this::moved);
+                repairer.repair(Objects.requireNonNull(container), goals).forEach(this::recordMove);
             } catch (ObjectStoreException e) {
                 LOG.debug("chunks cannot be moved now", e);
             }
             unmeasured += pending;
             pending = 0;
-            if (unmeasured >= STEP) {
+            if (unmeasured >= REMEASURE_FRACTION) {
                 measure();
             }
         }
 
-        private void moved(ChunkRepairer.Result result) {
+        private void recordMove(ChunkRepairer.Result result) {
             Copies now = result.now();
             add(Holding.of(result.before().replicas(), now.length(), now.policy()), -1);
             add(Holding.of(now.replicas(), now.length(), now.policy()), 1);
             now.replicas().stream().filter(file -> !result.before().replicas().contains(file))
-                    .forEach(file -> job.count(BYTES, RepairGoal.digest(now).of(file).length()));
+                    .forEach(file -> job.addCount(BYTES, RepairGoal.digest(now).of(file).length()));
         }
 
         @Override
-        public boolean goesOn() {
-            return !conscience.missesNode() && state.equals(conscience.state());
+        public boolean shouldContinue() {
+            return !conscience.hasUnresponsiveNode() && topology.equals(conscience.topologyFingerprint());
         }
     }
 

@@ -39,9 +39,9 @@ import org.slf4j.LoggerFactory;
  */
 final class ChunkRepairer {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkRepairer.class);
-    private static final Duration LONGEST = Duration.ofHours(1);
+    private static final Duration BATCH_TIMEOUT = Duration.ofHours(1);
     /** Cells in each pool for each thread. Sixteen threads get eight stripes of erasure(4+2), or two of the widest code. */
-    private static final int STRIPE_CELLS = 3;
+    private static final int STRIPE_CELLS_PER_THREAD = 3;
 
     private final RepairPlanner planner;
     private final ChunkDirectory directory;
@@ -57,21 +57,21 @@ final class ChunkRepairer {
         this.directory = planner.directory();
         this.conscience = planner.conscience();
         this.job = job;
-        int atOnce = conscience.bulkWrites();
-        threads = new ThreadPoolExecutor(atOnce, atOnce, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
+        int concurrency = conscience.bulkWriteConcurrency();
+        threads = new ThreadPoolExecutor(concurrency, concurrency, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
                 Thread.ofPlatform().daemon().name("repair-", 0).factory());
-        blocks = new BlockBuffers(atOnce, LONGEST);
+        blocks = new BlockBuffers(concurrency, BATCH_TIMEOUT);
         // Above its minimum size, each pool stays within a sixteenth of the heap size.
         stripes = new StripeBuffers(
-                Math.clamp(Runtime.getRuntime().maxMemory() >> 22, 16 * STRIPE_CELLS, atOnce * STRIPE_CELLS), LONGEST);
+                Math.clamp(Runtime.getRuntime().maxMemory() >> 22, 16 * STRIPE_CELLS_PER_THREAD, concurrency * STRIPE_CELLS_PER_THREAD), BATCH_TIMEOUT);
         threads.allowCoreThreadTimeOut(true);
     }
 
     /** Goals of one container that are committed together. */
     static final class Batch {
         /** A batch's old and new file names must fit one log entry. */
-        private static final int FILES = 256;
-        private static final long BYTES = 128 << 20;
+        private static final int MAX_FILES = 256;
+        private static final long MAX_BYTES = 128 << 20;
 
         private final List<RepairGoal> goals = new ArrayList<>();
         private int files;
@@ -82,7 +82,7 @@ final class ChunkRepairer {
             goals.add(goal);
             bytes += goal.copies().length();
             files += Math.max(goal.policy().security().volumes(), goal.copies().replicas().size());
-            return files >= FILES || bytes >= BYTES;
+            return files >= MAX_FILES || bytes >= MAX_BYTES;
         }
 
         List<RepairGoal> drain() {
@@ -124,23 +124,23 @@ final class ChunkRepairer {
                         RepairGoal.digest(goal.copies()), old.provenance()));
                 // Balancing is the only caller that avoids volumes, and it must not cost redundancy.
                 plan = planner.plan(goal, Optional.of(name)).filter(next -> goal.avoided().isEmpty()
-                        || Redundancy.of(planner.conscience().located(next.files())).nodes() >= Redundancy
-                                .of(planner.conscience().located(goal.good())).nodes());
+                        || Redundancy.of(planner.conscience().withCurrentNode(next.files())).nodes() >= Redundancy
+                                .of(planner.conscience().withCurrentNode(goal.good())).nodes());
             }
         }
 
         void write() throws ChunkException, InterruptedException {
-            ByteBuffer buffer = blocks.take().orElseThrow(ChunkException.TooManyReads::new);
+            ByteBuffer buffer = blocks.borrow().orElseThrow(ChunkException.TooManyReads::new);
             ChunkRewriter rewriter = new ChunkRewriter(conscience, stripes, job, goal, description.orElseThrow(),
                     buffer);
             try {
-                written = Optional.of(rewriter.carryOut(plan.orElseThrow()));
+                written = Optional.of(rewriter.executePlan(plan.orElseThrow()));
             } finally {
-                blocks.give(buffer);
+                blocks.release(buffer);
                 // Do not queue a failed replacement again, which would loop.
-                if (rewriter.metDamage()
+                if (rewriter.foundDamage()
                         && (written.isPresent() || goal.good().equals(planner.goal(goal.copies(), 1).good()))) {
-                    conscience.doubt(new Conscience.Doubt(container, goal.copies().owner(), goal.copies().index()));
+                    conscience.reportSuspect(new Conscience.SuspectMetachunk(container, goal.copies().owner(), goal.copies().index()));
                 }
             }
         }
@@ -160,7 +160,7 @@ final class ChunkRepairer {
         List<Task> planned = all.stream().filter(task -> task.plan.isPresent()).toList();
         if (!planned.isEmpty()) {
             long note = ((Outcome.Drawn) directory
-                    .propose(new ExpectCopies(container, fresh(planned), planner.clock().instant().plus(LONGEST)))
+                    .propose(new ExpectCopies(container, newFiles(planned), planner.clock().instant().plus(BATCH_TIMEOUT)))
                     .applied()).number();
             inParallel(planned, Task::write);
             commit(container, planned.stream().filter(task -> task.written.isPresent()).toList(), note);
@@ -168,8 +168,8 @@ final class ChunkRepairer {
         return all.stream().map(Task::result).toList();
     }
 
-    private static List<ChunkReplica> fresh(List<Task> tasks) {
-        return tasks.stream().flatMap(task -> task.plan.orElseThrow().fresh().stream()).map(ChunkReplica::file)
+    private static List<ChunkReplica> newFiles(List<Task> tasks) {
+        return tasks.stream().flatMap(task -> task.plan.orElseThrow().newFiles().stream()).map(ChunkReplica::withoutFragment)
                 .toList();
     }
 
@@ -183,7 +183,7 @@ final class ChunkRepairer {
         if (taken > 0) {
             directory.backups().outdatedByMoves().add(container);
         }
-        job.count(Repair.MADE, taken == written.size() ? fresh(written).size() : taken);
+        job.addCount(Repair.FILES_WRITTEN, taken == written.size() ? newFiles(written).size() : taken);
         if (taken < written.size()) {
             // Some were deleted or moved meanwhile.
             directory.awaitCurrent(container);
@@ -196,13 +196,13 @@ final class ChunkRepairer {
     }
 
     private interface Step {
-        void take(Task task) throws ChunkException, InterruptedException;
+        void apply(Task task) throws ChunkException, InterruptedException;
     }
 
     private void inParallel(List<Task> tasks, Step step) throws InterruptedException {
         threads.invokeAll(tasks.stream().<Callable<Task>>map(task -> () -> {
             try {
-                step.take(task);
+                step.apply(task);
             } catch (ChunkException e) {
                 task.failure = Optional.of(e);
             }
@@ -237,7 +237,7 @@ final class ChunkRepairer {
             return directory.findContainer(container).flatMap(bucket -> key.map(known -> new ChunkDescription(
                     new ChunkDescription.ChunkOwner(bucket.account(), bucket.name(), container, known, copies.write()),
                     new ChunkDescription.ChunkPosition(0, copies.index()),
-                    planner.namedPolicy(bucket).orElse(planner.policies().standard(conscience.nodes())),
+                    planner.namedPolicy(bucket).orElse(planner.policies().standard(conscience.nodeCount())),
                     RepairGoal.digest(copies))));
         } catch (ObjectStoreException _) {
             return Optional.empty();

@@ -30,7 +30,7 @@ final class ChunkRewriter implements FragmentReader.Access {
     private final RepairGoal goal;
     private final ChunkDescription description;
     private final ByteBuffer buffer;
-    private boolean metDamage;
+    private boolean foundDamage;
 
     /** @param description of the metachunk as a whole */
     ChunkRewriter(Conscience conscience, StripeBuffers stripes, Job job, RepairGoal goal, ChunkDescription description,
@@ -44,19 +44,19 @@ final class ChunkRewriter implements FragmentReader.Access {
     }
 
     /** Whether a file that counted as good turned out to be damaged. */
-    boolean metDamage() {
-        return metDamage;
+    boolean foundDamage() {
+        return foundDamage;
     }
 
     /** Executes the plan, and returns the durable files that the directory should reference. */
-    List<ChunkReplica> carryOut(RepairPlanner.Plan plan) throws ChunkException, InterruptedException {
+    List<ChunkReplica> executePlan(RepairPlanner.Plan plan) throws ChunkException, InterruptedException {
         if (plan.converts()) {
-            List<ChunkReplica> files = rebuild(plan.fresh());
+            List<ChunkReplica> files = rebuild(plan.newFiles());
             verifyParity(files);
             return files;
         }
         List<ChunkReplica> rest = new ArrayList<>();
-        for (ChunkReplica to : plan.fresh()) {
+        for (ChunkReplica to : plan.newFiles()) {
             if (to.fragment().isEmpty() || !moveFragment(to)) {
                 rest.add(to);
             }
@@ -69,7 +69,7 @@ final class ChunkRewriter implements FragmentReader.Access {
                         "the rebuilt parity differs from the original");
             }
         }
-        if (plan.fresh().isEmpty() && goal.copies().replicas().stream().anyMatch(
+        if (plan.newFiles().isEmpty() && goal.copies().replicas().stream().anyMatch(
                 copy -> !plan.files().contains(copy) && (conscience.isGood(copy) || conscience.mayReturn(copy)))) {
             // Verify the remaining replicas first, since the dropped one may be the last intact one.
             for (ChunkReplica staying : goal.good().stream().filter(plan.files()::contains).toList()) {
@@ -81,9 +81,9 @@ final class ChunkRewriter implements FragmentReader.Access {
 
     private void verify(ChunkReplica copy) throws ChunkException, InterruptedException {
         try (ChunkReader reader = open(copy, description.digest())) {
-            pump(reader, description.digest(), _ -> {});
+            copyThrottled(reader, description.digest(), _ -> {});
         } catch (ChunkException e) {
-            failed(copy, e);
+            reportFailure(copy, e);
             throw e;
         }
     }
@@ -95,11 +95,11 @@ final class ChunkRewriter implements FragmentReader.Access {
                 ChunkDescription fragment = description.of(to);
                 try (ChunkReader reader = open(from, fragment.digest());
                         ChunkWriter writer = conscience.volumeOf(to).createCold(to.chunk())) {
-                    pump(reader, fragment.digest(), writer::write);
+                    copyThrottled(reader, fragment.digest(), writer::write);
                     writer.seal(fragment);
                     return true;
                 } catch (ChunkException e) {
-                    failed(from, e);
+                    reportFailure(from, e);
                 }
             }
         }
@@ -107,7 +107,7 @@ final class ChunkRewriter implements FragmentReader.Access {
     }
 
     private List<ChunkReplica> rebuild(List<ChunkReplica> targets) throws ChunkException, InterruptedException {
-        if (RepairGoal.stored(goal.copies()) instanceof DataSecurity.Erasure(ErasureCode code)) {
+        if (RepairGoal.storedScheme(goal.copies()) instanceof DataSecurity.Erasure(ErasureCode code)) {
             try (ChunkReader reader = new FragmentReader(code, goal.copies().replicas(), description.digest(), stripes,
                     this)) {
                 return write(reader, targets);
@@ -118,7 +118,7 @@ final class ChunkRewriter implements FragmentReader.Access {
             try (ChunkReader reader = open(from, description.digest())) {
                 return write(reader, targets);
             } catch (ChunkException e) {
-                failed(from, e);
+                reportFailure(from, e);
                 failure = failure == null || failure.isPermanent() ? e : failure;
             }
         }
@@ -136,7 +136,7 @@ final class ChunkRewriter implements FragmentReader.Access {
             if (targets.getFirst().fragment().isPresent()) {
                 files = encode(reader, targets, writers);
             } else {
-                pump(reader, description.digest(), bytes -> {
+                copyThrottled(reader, description.digest(), bytes -> {
                     for (ChunkWriter writer : writers) {
                         writer.write(bytes.duplicate());
                     }
@@ -160,9 +160,9 @@ final class ChunkRewriter implements FragmentReader.Access {
                         writers.get(indexes.indexOf(index)).write(cell);
                     }
                 })) {
-            pump(reader, description.digest(), encoder::write);
+            copyThrottled(reader, description.digest(), encoder::write);
             List<Fragment> fragments = encoder.finish();
-            return targets.stream().map(to -> to.as(fragments.get(to.fragment().orElseThrow().index()))).toList();
+            return targets.stream().map(to -> to.asFragment(fragments.get(to.fragment().orElseThrow().index()))).toList();
         }
     }
 
@@ -172,7 +172,7 @@ final class ChunkRewriter implements FragmentReader.Access {
         if (code.isPresent()) {
             try (ChunkReader reader = new FragmentReader(code.get(), files.subList(code.get().parity(), files.size()),
                     description.digest(), stripes, this)) {
-                pump(reader, description.digest(), _ -> {});
+                copyThrottled(reader, description.digest(), _ -> {});
             }
         }
     }
@@ -181,18 +181,18 @@ final class ChunkRewriter implements FragmentReader.Access {
         void write(ByteBuffer bytes) throws ChunkException;
     }
 
-    private void pump(ChunkReader reader, ChunkDigest digest, Sink sink) throws ChunkException, InterruptedException {
+    private void copyThrottled(ChunkReader reader, ChunkDigest digest, Sink sink) throws ChunkException, InterruptedException {
         for (int at = 0; at < digest.length();) {
             int read = reader.read(at, digest.length() - at, buffer.clear());
             at += read;
             sink.write(buffer.flip());
-            job.spend(read);
+            job.throttleBytes(read);
         }
     }
 
     @Override
     public ChunkReader open(ChunkReplica file, ChunkDigest expected) throws ChunkException {
-        return conscience.volumeOf(file).openOnce(file.chunk(), expected);
+        return conscience.volumeOf(file).openUncached(file.chunk(), expected);
     }
 
     @Override
@@ -201,8 +201,8 @@ final class ChunkRewriter implements FragmentReader.Access {
     }
 
     @Override
-    public void failed(ChunkReplica file, ChunkException failure) {
-        metDamage |= failure.isPermanent() && goal.good().contains(file);
+    public void reportFailure(ChunkReplica file, ChunkException failure) {
+        foundDamage |= failure.isPermanent() && goal.good().contains(file);
     }
 
     @Override

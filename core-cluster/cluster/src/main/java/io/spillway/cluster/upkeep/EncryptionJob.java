@@ -38,14 +38,14 @@ public final class EncryptionJob {
     /** Leaves most of a disk's bandwidth to clients. */
     private static final long DEFAULT_RATE = 50 << 20;
     /** Later runs find recalled objects and new bucket defaults. */
-    private static final Duration REPEAT = Duration.ofDays(1);
+    private static final Duration RUN_INTERVAL = Duration.ofDays(1);
 
     private final ChunkDirectory directory;
     private final ObjectEncryption encryption;
     private final VersionRewrites rewrites;
     private final InstantSource clock;
     final Job job;
-    private Instant next = Instant.MIN;
+    private Instant nextRunAt = Instant.MIN;
 
     public EncryptionJob(ChunkDirectory directory, ObjectEncryption encryption, VersionRewrites rewrites, NodeId self,
             InstantSource clock) {
@@ -54,15 +54,15 @@ public final class EncryptionJob {
         this.rewrites = rewrites;
         this.clock = clock;
         job = new Job(NAME, directory, self, clock);
-        job.limitByDefault(DEFAULT_RATE);
+        job.setDefaultRateLimit(DEFAULT_RATE);
     }
 
     /** Runs after each start of the node, and then daily. */
     public synchronized void runIfDue() throws InterruptedException {
-        if (!clock.instant().isBefore(next) && directory.leads()
+        if (!clock.instant().isBefore(nextRunAt) && directory.isLeader()
                 && directory.levels().current().isAtLeast(FormatLevel.V24)
                 && job.run("plaintext", new Pass())) {
-            next = clock.instant().plus(REPEAT);
+            nextRunAt = clock.instant().plus(RUN_INTERVAL);
         }
     }
 
@@ -75,15 +75,15 @@ public final class EncryptionJob {
                     || encryption.choose(container.get(), Encryption.Request.NONE).isEmpty()) {
                 return true;
             }
-            Job.Progress before = job.state();
-            var request = new VersionListRequest("", "", "", Optional.empty(), Job.PAGE);
+            Job.Progress before = job.currentProgress();
+            var request = new VersionListRequest("", "", "", Optional.empty(), Job.PAGE_SIZE);
             while (true) {
                 VersionListing page = directory.versions(ref, request);
                 for (VersionListing.Entry entry : page.entries()) {
-                    if (!job.mayGoOn(this)) {
+                    if (!job.mayContinue(this)) {
                         // The next pass examines this bucket from its start.
                         Stream.of("examined", "waiting", VERSIONED, TIERED)
-                                .forEach(what -> job.count(what, before.count(what) - job.state().count(what)));
+                                .forEach(what -> job.addCount(what, before.count(what) - job.currentProgress().count(what)));
                         return false;
                     }
                     examine(container.get(), entry);
@@ -92,19 +92,19 @@ public final class EncryptionJob {
                     return true;
                 }
                 request = new VersionListRequest("", "", page.nextKey().get(), page.nextVersion(), page.nextPosition(),
-                        Job.PAGE);
+                        Job.PAGE_SIZE);
             }
         }
 
         @Override
-        public boolean goesOn() {
-            return directory.leads();
+        public boolean shouldContinue() {
+            return directory.isLeader();
         }
     }
 
     private void examine(ContainerEntry container, VersionListing.Entry entry)
             throws ObjectStoreException, InterruptedException {
-        job.count("examined", 1);
+        job.addCount("examined", 1);
         Optional<ObjectVersion> plain = directory.exact(container.ref(), entry.key(), entry.id())
                 .filter(version -> !Envelope.isIn(version.head().attributes()));
         if (plain.isEmpty()) {
@@ -112,25 +112,25 @@ public final class EncryptionJob {
         }
         if (!entry.latest() || !entry.id().equals(VersionId.NULL)
                 || directory.versioning(container.ref()) == Versioning.ENABLED) {
-            job.count(VERSIONED, 1);
+            job.addCount(VERSIONED, 1);
             return;
         }
         if (!isLocal(container.ref(), plain.get())) {
-            job.count(TIERED, 1);
+            job.addCount(TIERED, 1);
             return;
         }
-        job.spend(plain.get().head().size());
+        job.throttleBytes(plain.get().head().size());
         try {
             rewrites.encrypt(container, plain.get());
-            job.count("replaced", 1);
+            job.addCount("replaced", 1);
         } catch (ObjectStoreException e) {
-            job.count("waiting", 1);
+            job.addCount("waiting", 1);
             LOG.warn("{}/{} stays unencrypted until the next run: {}", container.name(), entry.key(), e.getMessage());
         }
     }
 
     private boolean isLocal(ContainerRef container, ObjectVersion version) throws ObjectStoreException {
-        return directory.candidates().exact(container, version.head().key(), version.version())
+        return directory.candidates().findVersion(container, version.head().key(), version.version())
                 .filter(found -> found.local() && found.tieredTo().isEmpty()).isPresent();
     }
 

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.change.ContainerRef;
-import io.spillway.cluster.api.job.JobOrder;
+import io.spillway.cluster.api.job.RecurringJobSettings;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
@@ -37,15 +37,15 @@ import org.slf4j.LoggerFactory;
  */
 public final class Job implements AutoCloseable {
     /** The counter of unreadable buckets, which all other counters exclude. */
-    public static final String UNREAD = "unread-buckets";
+    public static final String UNREADABLE_BUCKETS = "unread-buckets";
 
     private static final Logger LOG = LoggerFactory.getLogger(Job.class);
     private static final RowCodec<Progress> ROWS = RowLayout.UPKEEP_PROGRESS
             .ofFields((_, row) -> Progress.fromFields(row), Progress::toFields);
-    static final int PAGE = 500;
+    static final int PAGE_SIZE = 500;
     /** A restart repeats at most this much work. */
-    private static final Duration KEEP_EVERY = Duration.ofSeconds(30);
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final String name;
     private final ChunkDirectory directory;
@@ -55,12 +55,12 @@ public final class Job implements AutoCloseable {
     private volatile Progress progress;
     private Progress saved;
     /** The operator's rate limit when the last walk began. */
-    private volatile long ordered;
-    private long kept = System.nanoTime() - KEEP_EVERY.toNanos();
-    private long looked = System.nanoTime() - Duration.ofMinutes(1).toNanos();
+    private volatile long operatorRateLimit;
+    private long lastCheckpointNanos = System.nanoTime() - CHECKPOINT_INTERVAL.toNanos();
+    private long lastPollNanos = System.nanoTime() - Duration.ofMinutes(1).toNanos();
     private final Throttle betweenPasses = new Throttle(Ticker.SYSTEM);
     private volatile Throttle throttle = betweenPasses;
-    private volatile long usual;
+    private volatile long defaultRateLimit;
 
     /**
      * A job's progress on one node.
@@ -78,15 +78,15 @@ public final class Job implements AutoCloseable {
             return new Progress(reason, now, Optional.empty(), "", "", -1, Map.of());
         }
 
-        public long count(String what) {
-            return counts.getOrDefault(what, 0L);
+        public long count(String counter) {
+            return counts.getOrDefault(counter, 0L);
         }
 
         private List<?> toFields() {
             String pairs = new TreeMap<>(counts).entrySet().stream()
                     .map(count -> count.getKey() + "=" + count.getValue()).collect(Collectors.joining(","));
-            return List.of(begun.toEpochMilli(), ended.map(Instant::toEpochMilli).orElse(0L), word(container),
-                    word(owner), index, word(pairs), reason);
+            return List.of(begun.toEpochMilli(), ended.map(Instant::toEpochMilli).orElse(0L), encodeField(container),
+                    encodeField(owner), index, encodeField(pairs), reason);
         }
 
         private static Progress fromFields(RowFields row) {
@@ -97,14 +97,14 @@ public final class Job implements AutoCloseable {
             return new Progress(row.text("reason"), Instant.ofEpochMilli(row.number("begun")),
                     Optional.of(Instant.ofEpochMilli(row.number("ended")))
                             .filter(ended -> ended.toEpochMilli() > 0),
-                    empty(row.text("container")), empty(row.text("owner")), row.integer("index"), counts);
+                    decodeField(row.text("container")), decodeField(row.text("owner")), row.integer("index"), counts);
         }
 
-        private static String word(String text) {
+        private static String encodeField(String text) {
             return text.isEmpty() ? NONE : text;
         }
 
-        private static String empty(String word) {
+        private static String decodeField(String word) {
             return word.equals(NONE) ? "" : word;
         }
     }
@@ -112,7 +112,7 @@ public final class Job implements AutoCloseable {
     /** Processes the metachunks that have chunk files. */
     public interface Visitor {
         /** The next metachunks to visit, in order; none at the end of the container. The owner is empty at its start. */
-        default List<Copies> page(ContainerRef container, String owner, int index)
+        default List<Copies> nextPage(ContainerRef container, String owner, int index)
                 throws ObjectStoreException, InterruptedException {
             return List.of();
         }
@@ -125,20 +125,20 @@ public final class Job implements AutoCloseable {
         }
 
         /** Whether a run that was cut short continues at its cursor. */
-        default boolean resumes() {
+        default boolean isResumable() {
             return true;
         }
 
         /** Waits for the work started by earlier visits. */
-        default void await() throws InterruptedException {}
+        default void awaitPending() throws InterruptedException {}
 
         /** Returns the counters that carry over between runs with the same reason. */
-        default Set<String> sums() {
+        default Set<String> cumulativeCounters() {
             return Set.of();
         }
 
         /** Returns whether the run should continue. It is polled once a second. */
-        default boolean goesOn() {
+        default boolean shouldContinue() {
             return true;
         }
     }
@@ -148,7 +148,7 @@ public final class Job implements AutoCloseable {
         this.directory = directory;
         this.node = node;
         this.clock = clock;
-        this.progress = ROWS.in(directory.texts()).find(key())
+        this.progress = ROWS.in(directory.stateStore()).find(key())
                 .orElse(Progress.begin("", Instant.EPOCH));
         this.saved = progress;
         counts.putAll(progress.counts);
@@ -161,7 +161,7 @@ public final class Job implements AutoCloseable {
     /** Returns each node's last checkpoint of a job. */
     public static Map<NodeId, Progress> progress(SharedState directory, String name) {
         Map<NodeId, Progress> found = new HashMap<>();
-        ROWS.under(name + "/").in(directory.texts()).all()
+        ROWS.under(name + "/").in(directory.stateStore()).all()
                 .forEach((id, stored) -> found.put(new NodeId(UUID.fromString(id)), stored));
         return found;
     }
@@ -169,8 +169,8 @@ public final class Job implements AutoCloseable {
     /** Iterates over all containers, fetching a page at a time. */
     static Iterable<ContainerRef> containers(ChunkDirectory directory) {
         return () -> Stream
-                .iterate(directory.containers(Optional.empty(), PAGE), page -> !page.isEmpty(),
-                        page -> directory.containers(Optional.of(page.getLast()), PAGE))
+                .iterate(directory.containers(Optional.empty(), PAGE_SIZE), page -> !page.isEmpty(),
+                        page -> directory.containers(Optional.of(page.getLast()), PAGE_SIZE))
                 .flatMap(List::stream).iterator();
     }
 
@@ -180,15 +180,15 @@ public final class Job implements AutoCloseable {
     }
 
     /** Returns the current progress, or the final one of a finished run. */
-    Progress state() {
+    Progress currentProgress() {
         Progress last = progress;
         return new Progress(last.reason, last.begun, last.ended, last.container, last.owner, last.index,
                 Map.copyOf(counts));
     }
 
-    void count(String what, long more) {
+    void addCount(String counter, long more) {
         if (more != 0) {
-            counts.merge(what, more, Long::sum);
+            counts.merge(counter, more, Long::sum);
         }
     }
 
@@ -198,79 +198,79 @@ public final class Job implements AutoCloseable {
      * @return whether the run completed
      */
     boolean run(String reason, Visitor visitor) throws InterruptedException {
-        ordered = JobOrder.of(directory.texts(), name).bytesPerSecond();
-        if (progress.ended.isPresent() || !progress.reason.equals(reason) || !visitor.resumes()) {
-            Set<String> carried = progress.reason.equals(reason) ? visitor.sums() : Set.of();
+        operatorRateLimit = RecurringJobSettings.of(directory.stateStore(), name).bytesPerSecond();
+        if (progress.ended.isPresent() || !progress.reason.equals(reason) || !visitor.isResumable()) {
+            Set<String> carried = progress.reason.equals(reason) ? visitor.cumulativeCounters() : Set.of();
             progress = Progress.begin(reason, now());
             counts.keySet().retainAll(carried);
         }
         Optional<ContainerRef> at = Optional.of(progress.container).filter(ref -> !ref.isEmpty())
                 .map(ContainerRef::new);
-        if (at.isPresent() && !through(at.get(), visitor)) {
+        if (at.isPresent() && !scanContainer(at.get(), visitor)) {
             return false;
         }
-        List<ContainerRef> page = directory.containers(at, PAGE);
+        List<ContainerRef> page = directory.containers(at, PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerRef container : page) {
-                progress = at(container, "", -1);
-                if (!through(container, visitor)) {
+                progress = progressAt(container, "", -1);
+                if (!scanContainer(container, visitor)) {
                     return false;
                 }
             }
-            page = directory.containers(Optional.of(page.getLast()), PAGE);
+            page = directory.containers(Optional.of(page.getLast()), PAGE_SIZE);
         }
-        visitor.await();
+        visitor.awaitPending();
         Progress last = progress;
         progress = new Progress(last.reason, last.begun, Optional.of(now()), "", "", -1, Map.of());
         // Frequent runs that find nothing new leave the log of an idle cluster alone.
-        if (visitor.resumes() || saved.ended.isEmpty() || !saved.reason.equals(reason) || !saved.counts.equals(counts)
+        if (visitor.isResumable() || saved.ended.isEmpty() || !saved.reason.equals(reason) || !saved.counts.equals(counts)
                 || saved.begun.plus(Duration.ofHours(1)).isBefore(last.begun)) {
-            keep();
+            saveCheckpoint();
         }
         return true;
     }
 
-    private Progress at(ContainerRef container, String owner, int index) {
+    private Progress progressAt(ContainerRef container, String owner, int index) {
         return new Progress(progress.reason, progress.begun, Optional.empty(), container.value(), owner, index,
                 Map.of());
     }
 
-    private boolean through(ContainerRef container, Visitor visitor) throws InterruptedException {
+    private boolean scanContainer(ContainerRef container, Visitor visitor) throws InterruptedException {
         try {
             if (!visitor.visitBucket(container)) {
                 return false;
             }
-            List<Copies> page = visitor.page(container, progress.owner, progress.index);
+            List<Copies> page = visitor.nextPage(container, progress.owner, progress.index);
             while (!page.isEmpty()) {
                 for (Copies copies : page) {
-                    if (!mayGoOn(visitor)) {
+                    if (!mayContinue(visitor)) {
                         return false;
                     }
                     visitor.visit(container, copies);
-                    progress = at(container, copies.owner(), copies.index());
+                    progress = progressAt(container, copies.owner(), copies.index());
                     // Checkpoint within a page too, since a throttled page can take hours.
-                    if (System.nanoTime() - kept >= KEEP_EVERY.toNanos()) {
-                        visitor.await();
-                        keep();
+                    if (System.nanoTime() - lastCheckpointNanos >= CHECKPOINT_INTERVAL.toNanos()) {
+                        visitor.awaitPending();
+                        saveCheckpoint();
                     }
                 }
-                page = visitor.page(container, progress.owner, progress.index);
+                page = visitor.nextPage(container, progress.owner, progress.index);
             }
         } catch (ObjectStoreException e) {
             // A bucket that was deleted meanwhile is not an error.
             if (directory.findContainer(container).isPresent()) {
-                count(UNREAD, 1);
+                addCount(UNREADABLE_BUCKETS, 1);
                 LOG.warn("{}: skipping bucket {}: {}", name, container, e.getMessage());
             }
         }
         return !throttle.isStopped();
     }
 
-    private void keep() {
-        kept = System.nanoTime();
+    private void saveCheckpoint() {
+        lastCheckpointNanos = System.nanoTime();
         try {
-            Progress now = state();
-            ROWS.in(directory.texts()).put(key(), now);
+            Progress now = currentProgress();
+            ROWS.in(directory.stateStore()).put(key(), now);
             saved = now;
         } catch (ObjectStoreException e) {
             LOG.debug("cannot save the checkpoint of job {}", name, e);
@@ -278,7 +278,7 @@ public final class Job implements AutoCloseable {
     }
 
     /** Runs a pass that this throttle limits and stops. */
-    void under(Throttle ofPass, PeriodicTask.Work pass) throws Exception {
+    void runThrottled(Throttle ofPass, PeriodicTask.Work pass) throws Exception {
         throttle = ofPass;
         try {
             pass.run();
@@ -288,24 +288,24 @@ public final class Job implements AutoCloseable {
     }
 
     /** Returns false once the pass is stopped or the visitor cancels it. */
-    boolean mayGoOn(Visitor visitor) {
-        if (System.nanoTime() - looked > LOOK_EVERY.toNanos()) {
-            looked = System.nanoTime();
-            return !throttle.isStopped() && visitor.goesOn();
+    boolean mayContinue(Visitor visitor) {
+        if (System.nanoTime() - lastPollNanos > POLL_INTERVAL.toNanos()) {
+            lastPollNanos = System.nanoTime();
+            return !throttle.isStopped() && visitor.shouldContinue();
         }
         return !throttle.isStopped();
     }
 
     /** Sets the rate limit that applies while the operator has set none; 0 for no limit. */
-    void limitByDefault(long bytesPerSecond) {
-        usual = bytesPerSecond;
+    void setDefaultRateLimit(long bytesPerSecond) {
+        defaultRateLimit = bytesPerSecond;
     }
 
     /** Waits as long as these bytes take at the operator's rate limit, or else the job's default. */
-    void spend(long bytes) throws InterruptedException {
+    void throttleBytes(long bytes) throws InterruptedException {
         Throttle current = throttle;
-        current.limit(ordered > 0 ? ordered : usual);
-        current.spend(bytes);
+        current.setRate(operatorRateLimit > 0 ? operatorRateLimit : defaultRateLimit);
+        current.acquire(bytes);
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }

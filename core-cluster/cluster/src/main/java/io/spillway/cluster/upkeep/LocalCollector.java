@@ -31,47 +31,47 @@ import org.slf4j.LoggerFactory;
  * deletes. It also purges long-expired versions. The tiering engine collects remote garbage.
  */
 public final class LocalCollector {
-    private static final int CONTAINERS = 100;
-    private static final int NOTES = 500;
+    private static final int CONTAINER_PAGE_SIZE = 100;
+    private static final int NOTE_PAGE_SIZE = 500;
     /** Notes are settled after this many files. A note can list 64, and writers wait for the commit. */
-    private static final int FILES = 1000;
+    private static final int FILES_PER_COMMIT = 1000;
     /** Notes for an offline volume are deferred by this long, since it may return. */
-    private static final Duration RETRY = Duration.ofMinutes(10);
+    private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
 
     /**
      * While clients are active, a run stops deleting released pack files after this time, so that other garbage is not
      * delayed.
      */
-    private static final Duration LONGEST_BESIDE_CLIENTS = Duration.ofSeconds(20);
+    private static final Duration MAX_THROTTLED_RUN = Duration.ofSeconds(20);
     /**
      * The pause is this multiple of the deletion time, which still deletes files faster than throttled tiering releases
      * them.
      */
-    private static final int RESTS = 2;
-    private static final Duration LONGEST_REST = Duration.ofMillis(100);
+    private static final int PAUSE_FACTOR = 2;
+    private static final Duration MAX_PAUSE = Duration.ofMillis(100);
     private static final Logger LOG = LoggerFactory.getLogger(LocalCollector.class);
 
     private final Garbage garbage;
     private final LocalReplicas replicas;
     private final Readers reads;
-    private final BooleanSupplier inUse;
+    private final BooleanSupplier hasActiveClients;
     private final InstantSource clock;
-    private volatile Map<ContainerRef, Long> stillRead = Map.of();
+    private volatile Map<ContainerRef, Long> pinnedBytes = Map.of();
 
     /** Reports the chunk files that running reads need. */
     public interface Readers {
         /**
-         * Returns {@link OpenReads#files} for all nodes.
+         * Returns {@link OpenReads#pinnedFiles} for all nodes.
          *
          * @throws IOException if they are unknown, in which case no file may be deleted
          */
-        Map<ChunkReplica, Long> files() throws IOException;
+        Map<ChunkReplica, Long> pinnedFiles() throws IOException;
     }
 
-    /** @param inUse whether clients use the store now */
-    public LocalCollector(Garbage garbage, LocalReplicas replicas, Readers reads, BooleanSupplier inUse,
+    /** @param hasActiveClients whether clients use the store now */
+    public LocalCollector(Garbage garbage, LocalReplicas replicas, Readers reads, BooleanSupplier hasActiveClients,
             InstantSource clock) {
-        this.inUse = inUse;
+        this.hasActiveClients = hasActiveClients;
         this.garbage = garbage;
         this.replicas = replicas;
         this.reads = reads;
@@ -87,7 +87,7 @@ public final class LocalCollector {
         Instant now = clock.instant();
         int removed = 0;
         Map<ContainerRef, Long> read = new HashMap<>();
-        List<ContainerRef> page = garbage.containersWithGarbage(now, Optional.empty(), CONTAINERS);
+        List<ContainerRef> page = garbage.containersWithGarbage(now, Optional.empty(), CONTAINER_PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerRef container : page) {
                 try {
@@ -97,24 +97,24 @@ public final class LocalCollector {
                     LOG.warn("garbage of bucket {} is not collected now: {}", container, e.getMessage());
                 }
             }
-            page = garbage.containersWithGarbage(now, Optional.of(page.getLast()), CONTAINERS);
+            page = garbage.containersWithGarbage(now, Optional.of(page.getLast()), CONTAINER_PAGE_SIZE);
         }
-        stillRead = Map.copyOf(read);
+        pinnedBytes = Map.copyOf(read);
         return removed;
     }
 
     /** Returns each container's garbage bytes that the last run kept for running reads. */
-    public Map<ContainerRef, Long> stillRead() {
-        return stillRead;
+    public Map<ContainerRef, Long> pinnedBytes() {
+        return pinnedBytes;
     }
 
     private int collect(ContainerRef container, Instant now, Map<ContainerRef, Long> read)
             throws ObjectStoreException {
         int removed = 0;
-        List<GarbageNote> page = garbage.due(container, now, Optional.empty(), NOTES);
+        List<GarbageNote> page = garbage.dueNotes(container, now, Optional.empty(), NOTE_PAGE_SIZE);
         while (!page.isEmpty()) {
             // List readers after the notes, so that no later reader can still find these files.
-            Map<ChunkReplica, Long> files = files();
+            Map<ChunkReplica, Long> files = pinnedFiles();
             List<GarbageNote.LocalChunks> free = new ArrayList<>();
             int freeFiles = 0;
             for (GarbageNote note : page) {
@@ -123,36 +123,36 @@ public final class LocalCollector {
                             .orElse(0);
                     if (bytes > 0) {
                         read.merge(container, bytes, Long::sum);
-                    } else if (!waitsForClients(chunks) || clock.instant().isBefore(now.plus(LONGEST_BESIDE_CLIENTS))) {
+                    } else if (!shouldThrottle(chunks) || clock.instant().isBefore(now.plus(MAX_THROTTLED_RUN))) {
                         free.add(chunks);
                         freeFiles += chunks.replicas().size();
                     }
                 } else if (note instanceof GarbageNote.ExpiredVersions) {
                     garbage.removeExpired(container, note.id());
                 }
-                if (freeFiles >= FILES) {
-                    removed += remove(container, free, now);
+                if (freeFiles >= FILES_PER_COMMIT) {
+                    removed += deleteAndSettle(container, free, now);
                     free.clear();
                     freeFiles = 0;
                 }
             }
-            removed += remove(container, free, now);
-            page = garbage.due(container, now, Optional.of(page.getLast()), NOTES);
+            removed += deleteAndSettle(container, free, now);
+            page = garbage.dueNotes(container, now, Optional.of(page.getLast()), NOTE_PAGE_SIZE);
         }
         return removed;
     }
 
-    private Map<ChunkReplica, Long> files() throws ObjectStoreException.Unavailable {
+    private Map<ChunkReplica, Long> pinnedFiles() throws ObjectStoreException.Unavailable {
         try {
-            return reads.files();
+            return reads.pinnedFiles();
         } catch (IOException e) {
-            throw new ObjectStoreException.Unavailable(String.valueOf(e.getMessage()), RETRY, e);
+            throw new ObjectStoreException.Unavailable(String.valueOf(e.getMessage()), RETRY_DELAY, e);
         }
     }
 
     /** The release of a pack frees thousands of files at once, and clients' syncs would wait behind their removal. */
-    private boolean waitsForClients(GarbageNote.LocalChunks note) {
-        return note.replicas().size() > ErasureCode.MAX_DATA + ErasureCode.MAX_PARITY && inUse.getAsBoolean();
+    private boolean shouldThrottle(GarbageNote.LocalChunks note) {
+        return note.replicas().size() > ErasureCode.MAX_DATA + ErasureCode.MAX_PARITY && hasActiveClients.getAsBoolean();
     }
 
     /** Deletes the notes' files, and returns those that remain. */
@@ -160,10 +160,10 @@ public final class LocalCollector {
         Set<ChunkReplica> left = new HashSet<>();
         List<ChunkReplica> together = new ArrayList<>();
         for (GarbageNote.LocalChunks note : notes) {
-            if (waitsForClients(note)) {
+            if (shouldThrottle(note)) {
                 long begun = System.nanoTime();
                 left.addAll(replicas.delete(note.replicas()));
-                LockSupport.parkNanos(Math.min(RESTS * (System.nanoTime() - begun), LONGEST_REST.toNanos()));
+                LockSupport.parkNanos(Math.min(PAUSE_FACTOR * (System.nanoTime() - begun), MAX_PAUSE.toNanos()));
             } else {
                 together.addAll(note.replicas());
             }
@@ -172,7 +172,7 @@ public final class LocalCollector {
         return left;
     }
 
-    private int remove(ContainerRef container, List<GarbageNote.LocalChunks> notes, Instant now)
+    private int deleteAndSettle(ContainerRef container, List<GarbageNote.LocalChunks> notes, Instant now)
             throws ObjectStoreException {
         if (notes.isEmpty()) {
             return 0;
@@ -185,10 +185,10 @@ public final class LocalCollector {
                 done.add(note.id());
                 removed += note.replicas().size();
             } else {
-                garbage.defer(container, new GarbageNote.LocalChunks(note.id(), now.plus(RETRY), note.replicas()));
+                garbage.defer(container, new GarbageNote.LocalChunks(note.id(), now.plus(RETRY_DELAY), note.replicas()));
             }
         }
-        garbage.settle(container, done);
+        garbage.removeNotes(container, done);
         return removed;
     }
 }

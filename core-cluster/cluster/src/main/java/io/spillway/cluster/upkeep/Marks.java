@@ -24,27 +24,27 @@ public final class Marks {
     private Marks() {}
 
     /** Returns all marks by node or volume ID. */
-    public static Map<String, Mark> of(SharedState directory) {
-        return ROWS.in(directory.texts()).all();
+    public static Map<String, Mark> load(SharedState directory) {
+        return ROWS.in(directory.stateStore()).all();
     }
 
     /** Sets or clears the mark of a node or volume. */
     public static void set(SharedState directory, String id, Optional<Mark> mark) throws ObjectStoreException {
         if (mark.isPresent()) {
-            ROWS.in(directory.texts()).put(id, mark.get());
+            ROWS.in(directory.stateStore()).put(id, mark.get());
         } else {
-            ROWS.in(directory.texts()).delete(id);
+            ROWS.in(directory.stateStore()).delete(id);
         }
     }
 
     /** Returns the constraints on placing the replicas and leaders of metadata groups. */
-    public static GroupPlanner.Conditions conditions(Conscience conscience) {
+    public static GroupPlanner.Conditions placementConditions(Conscience conscience) {
         List<Conscience.NodeScore> nodes = conscience.nodeScores();
         Function<Mark, Set<String>> marked = mark -> nodes.stream().map(node -> node.node().toString())
                 .filter(node -> conscience.mark(node).filter(mark::equals).isPresent()).collect(Collectors.toSet());
         Set<String> avoided = new HashSet<>(marked.apply(new Mark.Locked(0)));
         // A node whose location is not known yet would seem far from all others.
-        nodes.stream().filter(node -> node.facts().equals(NodeFacts.NOTHING))
+        nodes.stream().filter(node -> node.facts().equals(NodeFacts.UNKNOWN))
                 .forEach(node -> avoided.add(node.node().toString()));
         return new GroupPlanner.Conditions(marked.apply(new Mark.Draining(true)), avoided,
                 nodes.stream()

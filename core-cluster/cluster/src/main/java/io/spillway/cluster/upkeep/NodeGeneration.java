@@ -54,7 +54,7 @@ public final class NodeGeneration {
             return false;
         }
         long own = readFile();
-        long free = conscience.own().stream().mapToLong(volume -> volume.status().freeBytes()).sum();
+        long free = conscience.localVolumes().stream().mapToLong(volume -> volume.status().freeBytes()).sum();
         try {
             if (free != freeBytes || sharedCount() > own) {
                 directory.awaitCurrent();
@@ -63,11 +63,11 @@ public final class NodeGeneration {
                 if (shared > own && Files.exists(file)) {
                     LOG.warn(
                             "This node was reverted to an earlier state. The job verify rebuilds the chunks that it lacks");
-                    REVERTS.in(directory.texts()).put(rowId, clock.instant());
+                    REVERTS.in(directory.stateStore()).put(rowId, clock.instant());
                 }
                 long next = Math.max(own, shared) + 1;
                 FileTrees.replace(file, Long.toString(next).getBytes(StandardCharsets.US_ASCII));
-                COUNTS.in(directory.texts()).put(rowId, next);
+                COUNTS.in(directory.stateStore()).put(rowId, next);
                 freeBytes = free;
             }
         } catch (ObjectStoreException e) {
@@ -83,17 +83,17 @@ public final class NodeGeneration {
     }
 
     private long sharedCount() {
-        return COUNTS.in(directory.texts()).find(rowId).orElse(0L);
+        return COUNTS.in(directory.stateStore()).find(rowId).orElse(0L);
     }
 
     /** Returns the time at which a revert was noticed, until {@link #markChecked}. */
     Optional<String> uncheckedRevert() {
-        return REVERTS.in(directory.texts()).find(rowId).map(Instant::toString);
+        return REVERTS.in(directory.stateStore()).find(rowId).map(Instant::toString);
     }
 
     void markChecked() {
         try {
-            REVERTS.in(directory.texts()).delete(rowId);
+            REVERTS.in(directory.stateStore()).delete(rowId);
         } catch (ObjectStoreException e) {
             LOG.debug("The chunks of this reverted node are checked once more", e);
         }
@@ -101,7 +101,7 @@ public final class NodeGeneration {
 
     /** Reports a reverted node until all of its chunks have been checked. */
     public static Optional<DamageReport> report(SharedState directory, NodeId node) {
-        return REVERTS.in(directory.texts()).find(node.toString())
+        return REVERTS.in(directory.stateStore()).find(node.toString())
                 .map(since -> new DamageReport("reverted node " + node, "It was reverted to an earlier state, and lacks"
                         + " the chunks written since. They are rebuilt from other nodes; spillway job show verify has"
                         + " the progress, and spillway object lost names objects without another copy",

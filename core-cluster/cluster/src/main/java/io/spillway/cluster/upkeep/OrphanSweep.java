@@ -55,14 +55,14 @@ public final class OrphanSweep {
 
     /** Deletes the chunk if it is an orphan. */
     Verdict examine(ChunkVolume volume, StoredChunk chunk) throws ChunkException, ObjectStoreException {
-        Verdict verdict = judge(volume, chunk);
+        Verdict verdict = classify(volume, chunk);
         if (verdict == Verdict.ORPHAN) {
             volume.delete(List.of(chunk.id()));
         }
         return verdict;
     }
 
-    private Verdict judge(ChunkVolume volume, StoredChunk chunk) throws ChunkException, ObjectStoreException {
+    private Verdict classify(ChunkVolume volume, StoredChunk chunk) throws ChunkException, ObjectStoreException {
         ChunkOwner owner;
         try {
             owner = volume.describe(chunk.id()).owner();
@@ -86,14 +86,14 @@ public final class OrphanSweep {
             return Verdict.OWNED;
         }
         // A group can be recovered while a sweep runs.
-        if (Stream.concat(restored.stream(), RestoreLosses.publishedAt(directory.texts()).stream())
+        if (Stream.concat(restored.stream(), RestoreLosses.publishedAt(directory.stateStore()).stream())
                 .anyMatch(chunk.sealed()::isBefore)) {
             return Verdict.UNEXPLAINED;
         }
-        return state == WriteState.ABANDONED ? Verdict.ORPHAN : abandoned(owner);
+        return state == WriteState.ABANDONED ? Verdict.ORPHAN : abandonWrite(owner);
     }
 
-    private Verdict abandoned(ChunkOwner owner) {
+    private Verdict abandonWrite(ChunkOwner owner) {
         return directory.propose(
                 new ObjectCommand.AbandonWrite(owner.reference(), owner.write())) instanceof Outcome.Applied
                         ? Verdict.ORPHAN

@@ -38,16 +38,16 @@ public final class Repair implements AutoCloseable {
     /** This key of {@link Job.Progress#counts} counts all metachunks with chunk files. */
     public static final String EXAMINED = "examined";
     /** Counts the metachunk rows that the pass read. */
-    public static final String READ = "rows-read";
+    public static final String ROWS_READ = "rows-read";
     /** Files that this node has written since the last change of nodes or volumes. */
-    public static final String MADE = "made";
+    public static final String FILES_WRITTEN = "made";
     /** Metachunks that lack a file, or depend on a disk or node that is away. */
-    public static final String WAITING = "waiting";
+    public static final String DEGRADED = "waiting";
     /** Metachunks that must be moved or converted. */
-    public static final String LEAVING = "leaving";
+    public static final String MISPLACED = "leaving";
     /** Metachunks that would be lost with one node, by intention or not, and their bytes. */
-    public static final String SINGLE = "single";
-    public static final String SINGLE_BYTES = "single-bytes";
+    public static final String ON_ONE_NODE = "single";
+    public static final String ON_ONE_NODE_BYTES = "single-bytes";
     /** Metachunks with too few files left to be read. */
     public static final String LOST = "lost";
     /** Metachunks that cannot be read until a disk or node returns. They also count as waiting. */
@@ -64,13 +64,13 @@ public final class Repair implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
     /** The shortest pauses between runs: while repair advances, while it is stuck, and while all is well. */
     private static final Duration PAUSE = Duration.ofSeconds(2);
-    private static final Duration LONG_PAUSE = Duration.ofSeconds(10);
+    private static final Duration STUCK_PAUSE = Duration.ofSeconds(10);
     private static final Duration IDLE_PAUSE = Duration.ofSeconds(30);
-    private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
+    private static final Duration MAX_PAUSE = Duration.ofHours(1);
     /** The minimum time for which a pass may write files. */
-    private static final Duration TURN = Duration.ofSeconds(30);
+    private static final Duration MIN_TIME_SLICE = Duration.ofSeconds(30);
     /** The time slice grows by a second per this many rows, which take a fraction of that to read. */
-    private static final long ROWS_A_SECOND = 10_000;
+    private static final long ROWS_PER_EXTRA_SECOND = 10_000;
     /** The reverse directory has no checksums, so all rows are read this often. */
     private static final long FULL_SCAN_MILLIS = Duration.ofDays(30).toMillis();
 
@@ -80,16 +80,16 @@ public final class Repair implements AutoCloseable {
     private final RepairPlanner planner;
     private final ChunkRepairer repairer;
     final Job job;
-    private Instant next = Instant.MIN;
-    private String state = "";
+    private Instant nextRunAt = Instant.MIN;
+    private String topology = "";
     /** The backlog that the last run left. */
-    private long waiting = Long.MAX_VALUE;
-    /** {@link #newWork} at the start of the last run, and when more of it may start the next. */
+    private long backlog = Long.MAX_VALUE;
+    /** {@link #workCounter} at the start of the last run, and when more of it may start the next. */
     private long knownWork;
-    private Instant rested = Instant.MIN;
+    private Instant earliestRunAt = Instant.MIN;
     private long scannedPeriod;
     private Instant quietUntil = Instant.MIN;
-    private volatile Job.Progress counted;
+    private volatile Job.Progress lastPass;
     private volatile boolean isClosed;
 
     public Repair(ChunkDirectory directory, Conscience conscience, StoragePolicies policies, NodeId self,
@@ -100,137 +100,137 @@ public final class Repair implements AutoCloseable {
         this.job = new Job(NAME, directory, self, clock);
         this.planner = new RepairPlanner(directory, conscience, policies, clock, random);
         this.repairer = new ChunkRepairer(planner, job);
-        this.counted = job.state();
-        this.scannedPeriod = counted.ended().orElseGet(clock::instant).toEpochMilli() / FULL_SCAN_MILLIS;
+        this.lastPass = job.currentProgress();
+        this.scannedPeriod = lastPass.ended().orElseGet(clock::instant).toEpochMilli() / FULL_SCAN_MILLIS;
     }
 
     /** Returns the progress of the current or last run. */
     public Job.Progress progress() {
-        return job.state();
+        return job.currentProgress();
     }
 
     /** Returns the last completed pass; empty if nodes or volumes have changed since. */
-    public Optional<Job.Progress> counted() {
-        return Optional.of(counted)
-                .filter(last -> last.ended().isPresent() && last.reason().equals(reason(conscience.state())));
+    public Optional<Job.Progress> lastCompletedPass() {
+        return Optional.of(lastPass)
+                .filter(last -> last.ended().isPresent() && last.reason().equals(reason(conscience.topologyFingerprint())));
     }
 
     /** Returns the fault tolerance; empty until a pass has completed, or if no object has chunk files. */
     public Optional<FaultTolerance> tolerance() {
-        return counted().filter(pass -> pass.count(OBJECT_BYTES) > 0).map(this::tolerance);
+        return lastCompletedPass().filter(pass -> pass.count(OBJECT_BYTES) > 0).map(this::tolerance);
     }
 
     /** Computes the fault tolerance, subtracting offline volumes and nodes that repair has not written off yet. */
     private FaultTolerance tolerance(Job.Progress pass) {
-        List<ChunkReplica> offline = conscience.volumes().stream().filter(volume -> pass.count(held(volume.id())) > 0)
+        List<ChunkReplica> offline = conscience.volumes().stream().filter(volume -> pass.count(volumeCounter(volume.id())) > 0)
                 .map(volume -> ChunkReplica.anyOn(volume.node(), volume.id()))
                 .filter(file -> conscience.isGood(file) && !conscience.isReadable(file)).toList();
-        long quorum = directory.groups().tolerance(conscience::reaches);
-        long nodes = least(pass, SURVIVE_NODES) - offline.stream().map(ChunkReplica::node).distinct().count();
-        return new FaultTolerance(Math.max(0, least(pass, SURVIVE_VOLUMES) - offline.size()),
+        long quorum = directory.groups().tolerance(conscience::isReachable);
+        long nodes = minFailuresSurvived(pass, SURVIVE_NODES) - offline.stream().map(ChunkReplica::node).distinct().count();
+        return new FaultTolerance(Math.max(0, minFailuresSurvived(pass, SURVIVE_VOLUMES) - offline.size()),
                 (int) Math.max(0, Math.min(nodes, quorum)),
-                pass.count(OBJECT_BYTES), pass.count(STORED_BYTES), pass.count(WAITING), pass.count(LEAVING));
+                pass.count(OBJECT_BYTES), pass.count(STORED_BYTES), pass.count(DEGRADED), pass.count(MISPLACED));
     }
 
-    private static int least(Job.Progress pass, String prefix) {
-        return IntStream.range(0, DataSecurity.Copies.MAX).filter(failures -> pass.count(prefix + failures) > 0)
+    private static int minFailuresSurvived(Job.Progress pass, String prefix) {
+        return IntStream.range(0, DataSecurity.Copies.MAX_COPIES).filter(failures -> pass.count(prefix + failures) > 0)
                 .findFirst().orElse(0);
     }
 
     /** Whether a node is online and holds no file. Only a pass that moved nothing has exact totals. */
     public boolean isEmpty(NodeId node) {
-        return conscience.reaches(node) && counted()
-                .filter(last -> !last.counts().containsKey(at(node)) && last.count(Job.UNREAD) == 0).isPresent();
+        return conscience.isReachable(node) && lastCompletedPass()
+                .filter(last -> !last.counts().containsKey(nodeCounter(node)) && last.count(Job.UNREADABLE_BUCKETS) == 0).isPresent();
     }
 
     /** Returns the name of the counter of a volume's files. */
-    public static String held(VolumeId volume) {
+    public static String volumeCounter(VolumeId volume) {
         return "on-" + volume;
     }
 
     /** Returns the name of the counter of a node's files, including those on unknown volumes. */
-    static String at(NodeId node) {
+    static String nodeCounter(NodeId node) {
         return "at-" + node;
     }
 
     /** Changes with each degraded write, and each time a rule assigns a storage policy. */
-    private long newWork() {
-        return directory.shortWrites() + directory.relocations();
+    private long workCounter() {
+        return directory.degradedWrites() + directory.relocations();
     }
 
     /** Runs if something has changed, or it is time. A node with one volume has nothing to do. */
     public synchronized void runIfDue() throws InterruptedException {
-        if (isClosed || conscience.hasOneVolume() || !conscience.isComplete()) {
+        if (isClosed || conscience.hasOneVolume() || !conscience.haveAllNodesReported()) {
             return;
         }
-        String now = conscience.state();
-        if (!now.equals(state)) {
-            waiting = Long.MAX_VALUE;
+        String now = conscience.topologyFingerprint();
+        if (!now.equals(topology)) {
+            backlog = Long.MAX_VALUE;
         }
-        if (!now.equals(state) || !clock.instant().isBefore(newWork() == knownWork ? next : rested)) {
-            state = now;
+        if (!now.equals(topology) || !clock.instant().isBefore(workCounter() == knownWork ? nextRunAt : earliestRunAt)) {
+            topology = now;
             run();
         }
     }
 
     /** Hashes the topology, to keep the stored progress short. */
-    private static String reason(String state) {
-        return Integer.toHexString(state.hashCode());
+    private static String reason(String topology) {
+        return Integer.toHexString(topology.hashCode());
     }
 
     private void run() throws InterruptedException {
-        knownWork = newWork();
-        long madeBefore = counted().map(last -> last.count(MADE)).orElse(0L);
-        long lostBefore = counted.count(LOST);
+        knownWork = workCounter();
+        long madeBefore = lastCompletedPass().map(last -> last.count(FILES_WRITTEN)).orElse(0L);
+        long lostBefore = lastPass.count(LOST);
         long period = clock.millis() / FULL_SCAN_MILLIS;
         boolean fullScan = false;
         OptionalInt urgency = OptionalInt.of(0);
         Duration searched = Duration.ZERO;
         do {
             try (RepairPass pass = new RepairPass(planner, repairer, job,
-                    new RepairPass.Scope(state, urgency.getAsInt(),
-                            TURN.plusSeconds(counted.count(READ) / ROWS_A_SECOND), fullScan))) {
-                if (!job.run(reason(state), pass)) {
-                    next = Instant.MIN;
+                    new RepairPass.Scope(topology, urgency.getAsInt(),
+                            MIN_TIME_SLICE.plusSeconds(lastPass.count(ROWS_READ) / ROWS_PER_EXTRA_SECOND), fullScan))) {
+                if (!job.run(reason(topology), pass)) {
+                    nextRunAt = Instant.MIN;
                     return;
                 }
-                urgency = pass.left();
-                searched = fullScan ? searched : pass.searched();
+                urgency = pass.deferredUrgency();
+                searched = fullScan ? searched : pass.scanTime();
                 pass.failure().ifPresent(this::warn);
             }
-            counted = job.state();
+            lastPass = job.currentProgress();
             scannedPeriod = fullScan ? period : scannedPeriod;
             fullScan = urgency.isEmpty() && period > scannedPeriod;
             urgency = fullScan ? OptionalInt.of(RepairGoal.NOT_URGENT) : urgency;
         } while (urgency.isPresent());
-        boolean hasMade = counted.count(MADE) > madeBefore;
+        boolean hasMade = lastPass.count(FILES_WRITTEN) > madeBefore;
         schedule(searched, hasMade);
-        if (hasMade || counted.count(LOST) > lostBefore) {
-            LOG.info("repair: this node wrote {} chunks; {} are degraded, and {} are lost", counted.count(MADE),
-                    counted.count(WAITING), counted.count(LOST));
+        if (hasMade || lastPass.count(LOST) > lostBefore) {
+            LOG.info("repair: this node wrote {} chunks; {} are degraded, and {} are lost", lastPass.count(FILES_WRITTEN),
+                    lastPass.count(DEGRADED), lastPass.count(LOST));
         }
     }
 
     /** Searching takes a fifth of the time while other nodes advance, a tenth while repair is stuck, and a hundredth otherwise. */
     private void schedule(Duration took, boolean hasMade) {
-        long waits = counted.count(WAITING) + counted.count(LEAVING) + counted.count(Job.UNREAD);
+        long waits = lastPass.count(DEGRADED) + lastPass.count(MISPLACED) + lastPass.count(Job.UNREADABLE_BUCKETS);
         if (hasMade) {
-            next = after(PAUSE, Duration.ZERO);
-        } else if (waits > 0 && waits < waiting) {
-            next = after(PAUSE, took.multipliedBy(4));
-        } else if (waits > 0 || waiting > 0 || counted.count(LOST) > 0) {
-            next = after(LONG_PAUSE, took.multipliedBy(9));
+            nextRunAt = timeAfterPause(PAUSE, Duration.ZERO);
+        } else if (waits > 0 && waits < backlog) {
+            nextRunAt = timeAfterPause(PAUSE, took.multipliedBy(4));
+        } else if (waits > 0 || backlog > 0 || lastPass.count(LOST) > 0) {
+            nextRunAt = timeAfterPause(STUCK_PAUSE, took.multipliedBy(9));
         } else {
-            next = after(IDLE_PAUSE, took.multipliedBy(99));
+            nextRunAt = timeAfterPause(IDLE_PAUSE, took.multipliedBy(99));
         }
-        rested = hasMade || took.multipliedBy(9).compareTo(PAUSE) < 0
+        earliestRunAt = hasMade || took.multipliedBy(9).compareTo(PAUSE) < 0
                 ? Instant.MIN
-                : Collections.min(List.of(next, after(PAUSE, took.multipliedBy(9))));
-        waiting = waits;
+                : Collections.min(List.of(nextRunAt, timeAfterPause(PAUSE, took.multipliedBy(9))));
+        backlog = waits;
     }
 
-    private Instant after(Duration least, Duration pause) {
-        return clock.instant().plusMillis(Math.clamp(pause.toMillis(), least.toMillis(), LONGEST_PAUSE.toMillis()));
+    private Instant timeAfterPause(Duration least, Duration pause) {
+        return clock.instant().plusMillis(Math.clamp(pause.toMillis(), least.toMillis(), MAX_PAUSE.toMillis()));
     }
 
     /** Logs a failure at most once a minute, since every pass repeats it. */
@@ -243,14 +243,14 @@ public final class Repair implements AutoCloseable {
 
     /** Builds the reverse directory of upgraded and restored buckets. Only the leader calls it. */
     public void indexBuckets() {
-        if (counted.count(UNINDEXED) == 0 || !directory.levels().current().isAtLeast(FormatLevel.V24)) {
+        if (lastPass.count(UNINDEXED) == 0 || !directory.levels().current().isAtLeast(FormatLevel.V24)) {
             return;
         }
         for (ContainerRef container : Job.containers(directory)) {
             try {
                 boolean more = !isClosed && directory.reverse().holdings(container).isEmpty();
-                while (more && !isClosed && directory.leads()) {
-                    more = directory.reverse().fill(container);
+                while (more && !isClosed && directory.isLeader()) {
+                    more = directory.reverse().indexNextPage(container);
                 }
             } catch (ObjectStoreException e) {
                 LOG.debug("bucket {} cannot be indexed now", container, e);

@@ -29,35 +29,35 @@ record RepairGoal(Copies copies, StoragePolicy policy, List<ChunkReplica> good, 
                 avoided);
     }
 
-    RepairGoal moving(ChunkReplica file, Set<VolumeId> notTo) {
+    RepairGoal withMove(ChunkReplica file, Set<VolumeId> notTo) {
         return new RepairGoal(copies, policy, good, List.of(file), notTo);
     }
 
     /** How the metachunk is stored now, counting missing files. */
-    static DataSecurity stored(Copies copies) {
+    static DataSecurity storedScheme(Copies copies) {
         return new Location.Local(copies.replicas()).code().<DataSecurity>map(DataSecurity.Erasure::new)
                 .orElseGet(() -> new DataSecurity.Copies(
                         (int) copies.replicas().stream().filter(file -> file.fragment().isEmpty()).count()));
     }
 
     /** Whether it must change between copies and fragments, or between two codes. */
-    boolean converts() {
-        return !policy.security().code().equals(stored(copies).code());
+    boolean needsConversion() {
+        return !policy.security().code().equals(storedScheme(copies).code());
     }
 
     /** Returns the redundancy scheme to maintain until a conversion is possible. */
-    DataSecurity unconverted() {
-        return converts() ? stored(copies) : policy.security();
+    DataSecurity interimScheme() {
+        return needsConversion() ? storedScheme(copies) : policy.security();
     }
 
     boolean isReadable() {
-        return good.size() >= unconverted().needed();
+        return good.size() >= interimScheme().minFilesToRead();
     }
 
     /** Returns how many more files a degraded metachunk can lose; lower is more urgent. */
     int urgency() {
-        DataSecurity security = unconverted();
-        return good.size() < security.volumes() ? good.size() - security.needed() : NOT_URGENT;
+        DataSecurity security = interimScheme();
+        return good.size() < security.volumes() ? good.size() - security.minFilesToRead() : NOT_URGENT;
     }
 
     /** Returns the digest from the directory, since a chunk file's own attributes may be corrupt. */

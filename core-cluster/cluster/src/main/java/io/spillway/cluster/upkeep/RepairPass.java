@@ -40,17 +40,17 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
     private final Scope scope;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     /** The number of concurrent batches: one per disk, plus one being planned and one being committed. */
-    private final int atOnce;
+    private final int maxConcurrentBatches;
     private final Semaphore slots;
     private final ChunkRepairer.Batch batch = new ChunkRepairer.Batch();
     private @Nullable ContainerRef container;
-    private int least = 1;
+    private int minReplicas = 1;
     /** Lists the holdings selected for reading, or is empty when all rows of the container are read. */
     private Optional<List<Holding>> selected = Optional.empty();
     /** The time slice starts at the first success, so that unrepairable metachunks do not use it up. */
-    private volatile Instant turnEnds = Instant.MAX;
-    private OptionalInt left = OptionalInt.empty();
-    private Duration searched = Duration.ZERO;
+    private volatile Instant sliceEnd = Instant.MAX;
+    private OptionalInt deferredUrgency = OptionalInt.empty();
+    private Duration scanTime = Duration.ZERO;
     private volatile Optional<ChunkException> failure = Optional.empty();
 
     /**
@@ -60,7 +60,7 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
      * @param urgency the highest {@link RepairGoal#urgency} that it works on
      * @param fullScan whether it reads every row instead of trusting the reverse directory
      */
-    record Scope(String state, int urgency, Duration turn, boolean fullScan) {}
+    record Scope(String state, int urgency, Duration timeSlice, boolean fullScan) {}
 
     RepairPass(RepairPlanner planner, ChunkRepairer repairer, Job job, Scope scope) {
         this.planner = planner;
@@ -68,39 +68,39 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
         this.repairer = repairer;
         this.job = job;
         this.scope = scope;
-        atOnce = 2 + Math.max(1, conscience.own().size());
-        slots = new Semaphore(atOnce);
+        maxConcurrentBatches = 2 + Math.max(1, conscience.localVolumes().size());
+        slots = new Semaphore(maxConcurrentBatches);
     }
 
     /** The most urgent work of this node that the pass did not attempt. */
-    OptionalInt left() {
-        return left;
+    OptionalInt deferredUrgency() {
+        return deferredUrgency;
     }
 
     /** The time spent reading metadata. It leaves out timeouts, which must not postpone the next attempt. */
-    Duration searched() {
-        return searched;
+    Duration scanTime() {
+        return scanTime;
     }
 
     Optional<ChunkException> failure() {
         return failure;
     }
 
-    private void leave(int urgency) {
-        left = OptionalInt.of(Math.min(urgency, left.orElse(urgency)));
+    private void defer(int urgency) {
+        deferredUrgency = OptionalInt.of(Math.min(urgency, deferredUrgency.orElse(urgency)));
     }
 
     @Override
-    public List<Copies> page(ContainerRef ref, String owner, int index)
+    public List<Copies> nextPage(ContainerRef ref, String owner, int index)
             throws ObjectStoreException, InterruptedException {
         if (!ref.equals(container)) {
-            submit();
+            submitBatch();
         }
         long begun = System.nanoTime();
         try {
             return read(ref, owner, index);
         } finally {
-            searched = searched.plusNanos(System.nanoTime() - begun);
+            scanTime = scanTime.plusNanos(System.nanoTime() - begun);
         }
     }
 
@@ -108,32 +108,32 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
         ChunkDirectory directory = planner.directory();
         if (!ref.equals(container)) {
             container = ref;
-            least = planner.leastCopies(ref);
+            minReplicas = planner.minReplicas(ref);
             Optional<List<Holding>> holdings = directory.reverse().holdings(ref);
-            job.count(Repair.UNINDEXED, holdings.isEmpty() ? 1 : 0);
+            job.addCount(Repair.UNINDEXED, holdings.isEmpty() ? 1 : 0);
             selected = holdings.filter(_ -> !scope.fullScan).map(this::select);
         }
         return selected.isPresent()
-                ? directory.reverse().page(ref, selected.get(), owner, index, Job.PAGE)
-                : directory.copies(ref, owner, index, Job.PAGE);
+                ? directory.reverse().page(ref, selected.get(), owner, index, Job.PAGE_SIZE)
+                : directory.copies(ref, owner, index, Job.PAGE_SIZE);
     }
 
     private List<Holding> select(List<Holding> holdings) {
         List<Holding> chosen = new ArrayList<>();
         for (Holding holding : holdings) {
-            total(holding, 1);
-            RepairPlanner.Need need = planner.need(holding, least);
-            if (need == RepairPlanner.Need.NOTHING) {
+            addToTotals(holding, 1);
+            RepairPlanner.RequiredAction need = planner.requiredAction(holding, minReplicas);
+            if (need == RepairPlanner.RequiredAction.NOTHING) {
                 continue;
             }
             // Every pass publishes its totals, and those of an adopted volume are right only after its rows are read.
-            if (need == RepairPlanner.Need.REBUILD || scope.urgency == RepairGoal.NOT_URGENT
+            if (need == RepairPlanner.RequiredAction.REBUILD || scope.urgency == RepairGoal.NOT_URGENT
                     || planner.isAdopted(holding)) {
                 chosen.add(holding);
             } else {
                 // An estimate, so that a long drain or conversion is not even read while data is at risk.
-                leave(RepairGoal.NOT_URGENT);
-                job.count(Repair.LEAVING, switch (need) {
+                defer(RepairGoal.NOT_URGENT);
+                job.addCount(Repair.MISPLACED, switch (need) {
                     case MOVE -> holding.chunks();
                     case RESHAPE -> holding.metachunks();
                     case CHECK, NOTHING, REBUILD -> 0;
@@ -143,95 +143,95 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
         return chosen;
     }
 
-    private void total(Holding holding, int sign) {
-        job.count(Repair.EXAMINED, sign * holding.metachunks());
-        job.count(Repair.OBJECT_BYTES, sign * holding.objectBytes());
+    private void addToTotals(Holding holding, int sign) {
+        job.addCount(Repair.EXAMINED, sign * holding.metachunks());
+        job.addCount(Repair.OBJECT_BYTES, sign * holding.objectBytes());
         if (holding.anyFile().isMade()) {
-            job.count(Repair.held(holding.volume()), sign * holding.chunks());
-            job.count(Repair.at(conscience.located(holding.anyFile()).node()), sign * holding.chunks());
-            job.count(Repair.STORED_BYTES, sign * holding.bytes());
+            job.addCount(Repair.volumeCounter(holding.volume()), sign * holding.chunks());
+            job.addCount(Repair.nodeCounter(conscience.withCurrentNode(holding.anyFile()).node()), sign * holding.chunks());
+            job.addCount(Repair.STORED_BYTES, sign * holding.bytes());
         }
-        total(holding.shape().redundancy(), sign * holding.metachunks(), sign * holding.objectBytes());
+        addToTotals(holding.shape().redundancy(), sign * holding.metachunks(), sign * holding.objectBytes());
     }
 
-    private void total(Copies row, int sign) {
-        Holding.of(row.replicas(), row.length(), row.policy()).forEach(share -> total(share, sign));
+    private void addToTotals(Copies row, int sign) {
+        Holding.of(row.replicas(), row.length(), row.policy()).forEach(share -> addToTotals(share, sign));
     }
 
-    private void total(Redundancy redundancy, long metachunks, long bytes) {
-        job.count(Repair.SURVIVE_VOLUMES + Math.max(0, redundancy.volumes()), metachunks);
-        job.count(Repair.SURVIVE_NODES + redundancy.nodes(), metachunks);
+    private void addToTotals(Redundancy redundancy, long metachunks, long bytes) {
+        job.addCount(Repair.SURVIVE_VOLUMES + Math.max(0, redundancy.volumes()), metachunks);
+        job.addCount(Repair.SURVIVE_NODES + redundancy.nodes(), metachunks);
         if (redundancy.volumes() >= 0 && redundancy.nodes() == 0) {
-            job.count(Repair.SINGLE, metachunks);
-            job.count(Repair.SINGLE_BYTES, bytes);
+            job.addCount(Repair.ON_ONE_NODE, metachunks);
+            job.addCount(Repair.ON_ONE_NODE_BYTES, bytes);
         }
     }
 
     @Override
     public void visit(ContainerRef ref, Copies copies) throws InterruptedException {
-        job.count(Repair.READ, 1);
+        job.addCount(Repair.ROWS_READ, 1);
         if (selected.isEmpty()) {
-            total(copies, 1);
+            addToTotals(copies, 1);
         }
-        RepairGoal goal = planner.goal(copies, least);
+        RepairGoal goal = planner.goal(copies, minReplicas);
         if (planner.isMet(goal)) {
             // Its row overstates the redundancy if a volume has moved to another node.
-            count(goal);
+            countRemainingWork(goal);
             return;
         }
-        if (!goal.isReadable() || !isOurs(goal)) {
-            count(goal);
-        } else if (goal.urgency() > scope.urgency || !planner.clock().instant().isBefore(turnEnds)) {
-            leave(goal.urgency());
-            count(goal);
+        if (!goal.isReadable() || !isAssignedHere(goal)) {
+            countRemainingWork(goal);
+        } else if (goal.urgency() > scope.urgency || !planner.clock().instant().isBefore(sliceEnd)) {
+            defer(goal.urgency());
+            countRemainingWork(goal);
         } else if (batch.add(goal)) {
-            submit();
+            submitBatch();
         }
     }
 
     /** Counts a metachunk's remaining work, and corrects the totals, which assume that all its files are available. */
-    private void count(RepairGoal goal) {
+    private void countRemainingWork(RepairGoal goal) {
         Copies row = goal.copies();
-        total(Redundancy.of(row.replicas()), -1, -row.length());
-        total(Redundancy.of(conscience.located(goal.good())), 1, row.length());
+        addToTotals(Redundancy.of(row.replicas()), -1, -row.length());
+        addToTotals(Redundancy.of(conscience.withCurrentNode(goal.good())), 1, row.length());
         if (goal.isReadable()) {
-            job.count(goal.urgency() == RepairGoal.NOT_URGENT ? Repair.LEAVING : Repair.WAITING,
+            job.addCount(goal.urgency() == RepairGoal.NOT_URGENT ? Repair.MISPLACED : Repair.DEGRADED,
                     planner.isMet(goal) ? 0 : 1);
         } else if (!row.isRemote() && conscience.areAllLost(row.replicas())) {
-            job.count(Repair.LOST, 1);
+            job.addCount(Repair.LOST, 1);
         } else if (!row.isRemote() && row.replicas().stream().anyMatch(conscience::mayReturn)) {
-            job.count(Repair.WAITING, 1);
-            job.count(Repair.UNAVAILABLE, 1);
+            job.addCount(Repair.DEGRADED, 1);
+            job.addCount(Repair.UNAVAILABLE, 1);
         }
     }
 
     /** Assigns each metachunk to one node with a readable file by rendezvous hashing, which spreads the work. */
-    private boolean isOurs(RepairGoal goal) {
-        return goal.good().stream().filter(conscience::isReadable).map(file -> conscience.located(file).node())
-                .min(Comparator.comparingLong(node -> lot(node, goal.copies()))).filter(conscience::isThisNode)
+    private boolean isAssignedHere(RepairGoal goal) {
+        return goal.good().stream().filter(conscience::isReadable).map(file -> conscience.withCurrentNode(file).node())
+                .min(Comparator.comparingLong(node -> rendezvousHash(node, goal.copies()))).filter(conscience::isThisNode)
                 .isPresent();
     }
 
     /** Returns a hash that is the same on every node. The odd multiplier spreads it evenly. */
-    private static long lot(NodeId node, Copies copies) {
+    private static long rendezvousHash(NodeId node, Copies copies) {
         long metachunk = 31L * copies.owner().hashCode() + copies.index();
         return (node.value().getLeastSignificantBits() ^ metachunk) * 0x9E3779B97F4A7C15L;
     }
 
-    private void submit() throws InterruptedException {
+    private void submitBatch() throws InterruptedException {
         List<RepairGoal> goals = batch.drain();
         if (goals.isEmpty()) {
             return;
         }
         ContainerRef of = Objects.requireNonNull(container);
-        int copies = least;
+        int copies = minReplicas;
         slots.acquire();
         threads.execute(() -> {
             try {
-                repairer.repair(of, goals).forEach(result -> done(result, copies));
+                repairer.repair(of, goals).forEach(result -> recordResult(result, copies));
             } catch (ObjectStoreException e) {
                 LOG.debug("chunks cannot be repaired now", e);
-                goals.forEach(this::count);
+                goals.forEach(this::countRemainingWork);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             } finally {
@@ -240,41 +240,41 @@ final class RepairPass implements Job.Visitor, AutoCloseable {
         });
     }
 
-    private void done(ChunkRepairer.Result result, int copies) {
+    private void recordResult(ChunkRepairer.Result result, int copies) {
         if (result.failure().isPresent()) {
             failure = result.failure();
         }
         if (result.changed()) {
-            total(result.before(), -1);
-            total(result.now(), 1);
-            if (turnEnds.equals(Instant.MAX)) {
-                turnEnds = planner.clock().instant().plus(scope.turn);
+            addToTotals(result.before(), -1);
+            addToTotals(result.now(), 1);
+            if (sliceEnd.equals(Instant.MAX)) {
+                sliceEnd = planner.clock().instant().plus(scope.timeSlice);
             }
         }
-        count(planner.goal(result.now(), copies));
+        countRemainingWork(planner.goal(result.now(), copies));
     }
 
     @Override
-    public boolean goesOn() {
-        return scope.state.equals(conscience.state());
+    public boolean shouldContinue() {
+        return scope.state.equals(conscience.topologyFingerprint());
     }
 
     /** Repaired metachunks leave their holdings, so starting over repeats nothing. */
     @Override
-    public boolean resumes() {
+    public boolean isResumable() {
         return false;
     }
 
     @Override
-    public Set<String> sums() {
-        return Set.of(Repair.MADE);
+    public Set<String> cumulativeCounters() {
+        return Set.of(Repair.FILES_WRITTEN);
     }
 
     @Override
-    public void await() throws InterruptedException {
-        submit();
-        slots.acquire(atOnce);
-        slots.release(atOnce);
+    public void awaitPending() throws InterruptedException {
+        submitBatch();
+        slots.acquire(maxConcurrentBatches);
+        slots.release(maxConcurrentBatches);
     }
 
     @Override

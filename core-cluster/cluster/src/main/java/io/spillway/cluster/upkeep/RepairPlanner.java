@@ -26,7 +26,7 @@ import io.spillway.cluster.placement.DataSecurity;
 import io.spillway.cluster.placement.Placement;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.placement.StoragePolicy;
-import io.spillway.cluster.store.NewChunks;
+import io.spillway.cluster.store.ChunkIdGenerator;
 
 /** Compares metachunks and holdings with their storage policies, and chooses volumes. It reads no disk. */
 record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePolicies policies, InstantSource clock,
@@ -39,9 +39,9 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
     }
 
     /** Returns the minimum replica count: the cluster's default, or 1 if the bucket or its namespace names a policy. */
-    int leastCopies(ContainerRef container) {
+    int minReplicas(ContainerRef container) {
         return directory.findContainer(container).filter(entry -> namedPolicy(entry).isEmpty()).isPresent()
-                ? policies.standardCopies(conscience.nodes())
+                ? policies.standardCopies(conscience.nodeCount())
                 : 1;
     }
 
@@ -51,29 +51,29 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
                 .or(() -> directory.namespaces().find(bucket.name().namespace()).flatMap(Namespace::storagePolicy));
     }
 
-    private Optional<StoragePolicy> assigned(Optional<StoragePolicyName> name, long length) {
+    private Optional<StoragePolicy> assignedPolicy(Optional<StoragePolicyName> name, long length) {
         return name.flatMap(policies::find).map(policy -> directory.levels().current().isAtLeast(FormatLevel.V24)
-                ? policy.forLength(length, conscience.nodes())
-                : policy.asCopies(conscience.nodes()));
+                ? policy.forLength(length, conscience.nodeCount())
+                : policy.asCopies(conscience.nodeCount()));
     }
 
-    /** @param least the minimum replica count, unless a rule has assigned the object a storage policy */
-    RepairGoal goal(Copies copies, int least) {
+    /** @param minReplicas the minimum replica count, unless a rule has assigned the object a storage policy */
+    RepairGoal goal(Copies copies, int minReplicas) {
         List<ChunkReplica> good = copies.replicas().stream().filter(conscience::isGood).toList();
-        StoragePolicy policy = assigned(copies.policy(), copies.length()).orElseGet(() -> ANYWHERE.with(
+        StoragePolicy policy = assignedPolicy(copies.policy(), copies.length()).orElseGet(() -> ANYWHERE.with(
                 copies.replicas().getLast().fragment()
                         .<DataSecurity>map(fragment -> new DataSecurity.Erasure(fragment.code()))
-                        .orElseGet(() -> new DataSecurity.Copies(Math.max(least, copies.replicas().size())))));
-        return new RepairGoal(copies, policy, good, good.stream().filter(conscience::isLeaving).toList(), Set.of());
+                        .orElseGet(() -> new DataSecurity.Copies(Math.max(minReplicas, copies.replicas().size())))));
+        return new RepairGoal(copies, policy, good, good.stream().filter(conscience::isDraining).toList(), Set.of());
     }
 
     boolean isMet(RepairGoal goal) {
-        return !goal.converts() && goal.leaving().isEmpty() && goal.good().size() == goal.copies().replicas().size()
-                && placement().suits(goal.policy(), goal.good());
+        return !goal.needsConversion() && goal.leaving().isEmpty() && goal.good().size() == goal.copies().replicas().size()
+                && placement().satisfiesPolicy(goal.policy(), goal.good());
     }
 
     /** Classifies the repair work that the metachunks of a holding may need. */
-    enum Need {
+    enum RequiredAction {
         NOTHING, REBUILD,
         /** Each of the holding's chunks must move. */
         MOVE,
@@ -83,38 +83,38 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
         CHECK
     }
 
-    Need need(Holding holding, int least) {
+    RequiredAction requiredAction(Holding holding, int minReplicas) {
         Holding.Shape shape = holding.shape();
-        Optional<StoragePolicy> policy = assigned(shape.policy(), (long) shape.cells() * ErasureCode.CELL);
-        int needed = policy.map(named -> named.security().needed()).orElse(shape.needed());
+        Optional<StoragePolicy> policy = assignedPolicy(shape.policy(), (long) shape.cells() * ErasureCode.CELL_BYTES);
+        int needed = policy.map(named -> named.security().minFilesToRead()).orElse(shape.needed());
         int files = policy.map(named -> named.security().volumes())
-                .orElse(needed == 1 ? Math.max(least, shape.files()) : shape.files());
+                .orElse(needed == 1 ? Math.max(minReplicas, shape.files()) : shape.files());
         if (!conscience.isGood(holding.anyFile()) || (needed == 1 && shape.needed() == 1 && shape.files() < files)) {
-            return Need.REBUILD;
+            return RequiredAction.REBUILD;
         }
         if (needed != shape.needed() || files != shape.files()
-                || (conscience.nodes() > 1 && shape.redundancy().crowd() > (needed == 1 ? 1 : files - needed))) {
-            return Need.RESHAPE;
+                || (conscience.nodeCount() > 1 && shape.redundancy().crowd() > (needed == 1 ? 1 : files - needed))) {
+            return RequiredAction.RESHAPE;
         }
-        if (conscience.isLeaving(holding.anyFile()) || conscience.scoreOf(holding.volume())
+        if (conscience.isDraining(holding.anyFile()) || conscience.scoreOf(holding.volume())
                 .filter(volume -> !policy.orElse(ANYWHERE).allows(volume.slots())).isPresent()) {
-            return Need.MOVE;
+            return RequiredAction.MOVE;
         }
-        return isAdopted(holding) || policy.flatMap(StoragePolicy::spread).isPresent() ? Need.CHECK : Need.NOTHING;
+        return isAdopted(holding) || policy.flatMap(StoragePolicy::spread).isPresent() ? RequiredAction.CHECK : RequiredAction.NOTHING;
     }
 
     /** Whether its volume has moved to another node. Its shape may then overstate the redundancy. */
     boolean isAdopted(Holding holding) {
-        return !conscience.located(holding.anyFile()).node().equals(holding.node());
+        return !conscience.withCurrentNode(holding.anyFile()).node().equals(holding.node());
     }
 
     /**
      * The next state of a metachunk.
      *
      * @param files all of them; after a conversion, the parity fragments still lack their checksums
-     * @param fresh those that must be written
+     * @param newFiles those that must be written
      */
-    record Plan(List<ChunkReplica> files, List<ChunkReplica> fresh, boolean converts) {}
+    record Plan(List<ChunkReplica> files, List<ChunkReplica> newFiles, boolean converts) {}
 
     /**
      * Plans a repair, or returns empty if nothing can be improved now.
@@ -123,61 +123,61 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
      */
     Optional<Plan> plan(RepairGoal goal, Optional<StoragePolicyName> rules) {
         StoragePolicy policy = rules.flatMap(policies::find).orElse(ANYWHERE).with(goal.policy().security());
-        if (goal.converts()) {
+        if (goal.needsConversion()) {
             List<ChunkVolume> volumes = placement().choose(policy, goal.avoided());
             if (volumes.size() == policy.security().volumes()) {
-                return Optional.of(conversion(policy.security(), volumes));
+                return Optional.of(planConversion(policy.security(), volumes));
             }
-            policy = policy.with(goal.unconverted());
+            policy = policy.with(goal.interimScheme());
         }
-        Placement.Arrangement places = placement().arrange(policy, goal.good(), goal.leaving(), goal.avoided());
+        Placement.Arrangement arrangement = placement().arrange(policy, goal.good(), goal.leaving(), goal.avoided());
         List<ChunkReplica> former = goal.copies().replicas();
         List<ChunkReplica> files = policy.security().code().isPresent()
-                ? fragments(former, places)
-                : copies(goal, places);
-        boolean unchanged = files.size() == former.size() && made(files).equals(made(former));
-        return unchanged || made(files).isEmpty()
+                ? planFragments(former, arrangement)
+                : planReplicas(goal, arrangement);
+        boolean unchanged = files.size() == former.size() && writtenFiles(files).equals(writtenFiles(former));
+        return unchanged || writtenFiles(files).isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Plan(files,
                         files.stream().filter(file -> file.isMade() && !former.contains(file)).toList(), false));
     }
 
-    private static Set<ChunkReplica> made(List<ChunkReplica> files) {
+    private static Set<ChunkReplica> writtenFiles(List<ChunkReplica> files) {
         return files.stream().filter(ChunkReplica::isMade).collect(Collectors.toSet());
     }
 
-    private Plan conversion(DataSecurity security, List<ChunkVolume> volumes) {
+    private Plan planConversion(DataSecurity security, List<ChunkVolume> volumes) {
         List<ChunkReplica> files = new ArrayList<>();
         for (ChunkVolume volume : volumes) {
             ChunkReplica file = newFile(volume);
-            files.add(security.code().map(code -> file.as(new Fragment(code, files.size(), List.of()))).orElse(file));
+            files.add(security.code().map(code -> file.asFragment(new Fragment(code, files.size(), List.of()))).orElse(file));
         }
         return new Plan(files, files, true);
     }
 
     /** A fragment keeps its place until a new file takes it, so nothing that might be readable is dropped. */
-    private List<ChunkReplica> fragments(List<ChunkReplica> former, Placement.Arrangement places) {
-        List<ChunkVolume> fresh = new ArrayList<>(places.fresh());
+    private List<ChunkReplica> planFragments(List<ChunkReplica> former, Placement.Arrangement arrangement) {
+        List<ChunkVolume> fresh = new ArrayList<>(arrangement.newVolumes());
         List<ChunkReplica> files = new ArrayList<>();
         for (ChunkReplica file : former) {
             // A volume that holds a damaged fragment takes only the replacement of that fragment.
-            Optional<ChunkVolume> to = places.staying().contains(file)
+            Optional<ChunkVolume> to = arrangement.staying().contains(file)
                     ? Optional.empty()
                     : fresh.stream().filter(volume -> volume.id().equals(file.volume())).findFirst()
                             .or(() -> fresh.stream().filter(
                                     volume -> former.stream().noneMatch(other -> other.volume().equals(volume.id())))
                                     .findFirst());
             to.ifPresent(fresh::remove);
-            files.add(to.map(volume -> newFile(volume).as(file.fragment().orElseThrow())).orElse(file));
+            files.add(to.map(volume -> newFile(volume).asFragment(file.fragment().orElseThrow())).orElse(file));
         }
         return files;
     }
 
-    private List<ChunkReplica> copies(RepairGoal goal, Placement.Arrangement places) {
+    private List<ChunkReplica> planReplicas(RepairGoal goal, Placement.Arrangement arrangement) {
         List<ChunkReplica> former = goal.copies().replicas();
-        int count = goal.unconverted().volumes();
-        List<ChunkReplica> files = new ArrayList<>(places.staying());
-        places.fresh().forEach(volume -> files.add(newFile(volume)));
+        int count = goal.interimScheme().volumes();
+        List<ChunkReplica> files = new ArrayList<>(arrangement.staying());
+        arrangement.newVolumes().forEach(volume -> files.add(newFile(volume)));
         if (files.isEmpty()) {
             return former;
         }
@@ -186,13 +186,13 @@ record RepairPlanner(ChunkDirectory directory, Conscience conscience, StoragePol
                 .filter(copy -> !goal.good().contains(copy) && !conscience.isGood(copy) && conscience.mayReturn(copy))
                 .limit(count - files.size()).toList());
         files.addAll(Collections.nCopies(count - files.size(), ChunkReplica.missing(files.getFirst().chunk())));
-        if (goal.converts() && former.getLast().fragment().isPresent()) {
+        if (goal.needsConversion() && former.getLast().fragment().isPresent()) {
             files.add(former.getLast());
         }
         return files;
     }
 
     private ChunkReplica newFile(ChunkVolume volume) {
-        return new ChunkReplica(NewChunks.id(clock.millis(), random), volume.node(), volume.id());
+        return new ChunkReplica(ChunkIdGenerator.nextId(clock.millis(), random), volume.node(), volume.id());
     }
 }

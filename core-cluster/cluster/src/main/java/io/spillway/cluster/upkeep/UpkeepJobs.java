@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 
-import io.spillway.cluster.api.job.JobOrder;
+import io.spillway.cluster.api.job.RecurringJobSettings;
 import io.spillway.cluster.api.job.RecurringJobs;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.line.pace.Throttle;
@@ -20,33 +20,33 @@ public final class UpkeepJobs extends RecurringJobs {
     /** A pass stops at its next file, which may take this long on a slow disk. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    private final Map<String, Kind> kinds = new LinkedHashMap<>();
+    private final Map<String, JobDefinition> kinds = new LinkedHashMap<>();
 
     /** @param interval the time between checks for work */
-    private record Kind(Job job, Duration interval, BooleanSupplier applies, PeriodicTask.Work pass) {}
+    private record JobDefinition(Job job, Duration interval, BooleanSupplier applies, PeriodicTask.Work pass) {}
 
     /** @param encryptsExisting whether the configuration asks for the encryption of existing objects */
-    public UpkeepJobs(KeptTexts texts, InstantSource clock, Conscience conscience, Repair repair,
-            Verification verification, Balancer balancer, EncryptionJob encryption, boolean encryptsExisting) {
+    public UpkeepJobs(StateStore texts, InstantSource clock, Conscience conscience, Repair repair,
+            ChunkScrubber verification, Balancer balancer, EncryptionJob encryption, boolean encryptsExisting) {
         super("upkeep", new Host(texts, () -> true, clock));
         BooleanSupplier manyVolumes = () -> !conscience.hasOneVolume();
-        kinds.put(Repair.NAME, new Kind(repair.job, Duration.ofSeconds(1), manyVolumes, repair::runIfDue));
-        kinds.put(Verification.NAME,
-                new Kind(verification.job, Duration.ofMinutes(1), () -> true, verification::runIfDue));
-        kinds.put(Balancer.NAME, new Kind(balancer.job, Duration.ofSeconds(30), manyVolumes, balancer::runIfDue));
+        kinds.put(Repair.NAME, new JobDefinition(repair.job, Duration.ofSeconds(1), manyVolumes, repair::runIfDue));
+        kinds.put(ChunkScrubber.NAME,
+                new JobDefinition(verification.job, Duration.ofMinutes(1), () -> true, verification::runIfDue));
+        kinds.put(Balancer.NAME, new JobDefinition(balancer.job, Duration.ofSeconds(30), manyVolumes, balancer::runIfDue));
         kinds.put(EncryptionJob.NAME,
-                new Kind(encryption.job, Duration.ofSeconds(10), () -> encryptsExisting, encryption::runIfDue));
+                new JobDefinition(encryption.job, Duration.ofSeconds(10), () -> encryptsExisting, encryption::runIfDue));
     }
 
     /** This node's progress, by job, in the order in which they are shown. */
     public Map<String, Job.Progress> progress() {
         Map<String, Job.Progress> progress = new LinkedHashMap<>();
-        kinds.forEach((id, kind) -> progress.put(id, kind.job.state()));
+        kinds.forEach((id, kind) -> progress.put(id, kind.job.currentProgress()));
         return progress;
     }
 
     @Override
-    public Collection<String> ids() {
+    public Collection<String> jobIds() {
         return kinds.keySet();
     }
 
@@ -56,21 +56,21 @@ public final class UpkeepJobs extends RecurringJobs {
     }
 
     @Override
-    protected boolean admits(JobOrder job) {
-        return super.admits(job) && kind(job.id()).applies.getAsBoolean();
+    protected boolean mayStart(RecurringJobSettings job) {
+        return super.mayStart(job) && kind(job.id()).applies.getAsBoolean();
     }
 
     @Override
-    protected void pass(String id, Throttle throttle) throws Exception {
-        kind(id).job.under(throttle, kind(id).pass);
+    protected void runPass(String id, Throttle throttle) throws Exception {
+        kind(id).job.runThrottled(throttle, kind(id).pass);
     }
 
-    private Kind kind(String id) {
+    private JobDefinition kind(String id) {
         return Objects.requireNonNull(kinds.get(id));
     }
 
     @Override
-    protected Duration closing() {
+    protected Duration closeTimeout() {
         return STOP_TIMEOUT;
     }
 }

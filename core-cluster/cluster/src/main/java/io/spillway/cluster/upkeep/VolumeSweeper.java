@@ -10,7 +10,7 @@ import java.util.concurrent.Executors;
 
 import io.spillway.cluster.api.location.Location.ChunkId;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.state.TypedTable;
@@ -31,12 +31,12 @@ public final class VolumeSweeper implements AutoCloseable {
                     row.optional("cursor").map(ChunkId::new)),
             pass -> List.of(pass.full, pass.from, pass.next, pass.cursor.map(ChunkId::value)));
     private static final Logger LOG = LoggerFactory.getLogger(VolumeSweeper.class);
-    private static final int PAGE = 1000;
+    private static final int PAGE_SIZE = 1000;
     /** More threads would only queue for the directory's readers. */
     private static final int THREADS = 16;
-    private static final Duration CHECKPOINT_EVERY = Duration.ofSeconds(30);
+    private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(30);
     /** An examined chunk can become an orphan later, if its object is deleted while the volume is given up. */
-    private static final Duration FULL_PASS_EVERY = Duration.ofDays(90);
+    private static final Duration FULL_PASS_INTERVAL = Duration.ofDays(90);
 
     private final TypedTable<Pass> checkpoints;
     private volatile boolean closed;
@@ -62,12 +62,12 @@ public final class VolumeSweeper implements AutoCloseable {
             if (cursor.isPresent()) {
                 return this;
             }
-            return full.plus(FULL_PASS_EVERY).isBefore(horizon)
+            return full.plus(FULL_PASS_INTERVAL).isBefore(horizon)
                     ? new Pass(horizon, Instant.MIN, horizon, cursor)
                     : new Pass(full, next, horizon, cursor);
         }
 
-        Pass at(Optional<ChunkId> chunk) {
+        Pass withCursor(Optional<ChunkId> chunk) {
             return new Pass(full, from, next, chunk);
         }
 
@@ -76,7 +76,7 @@ public final class VolumeSweeper implements AutoCloseable {
         }
     }
 
-    public VolumeSweeper(KeptTexts checkpoints) {
+    public VolumeSweeper(StateStore checkpoints) {
         this.checkpoints = ROWS.in(checkpoints);
     }
 
@@ -108,7 +108,7 @@ public final class VolumeSweeper implements AutoCloseable {
         long due = System.nanoTime();
         List<StoredChunk> page;
         do {
-            page = volume.list(pass.cursor(), PAGE);
+            page = volume.list(pass.cursor(), PAGE_SIZE);
             for (StoredChunk chunk : page) {
                 if (closed) {
                     return findings;
@@ -119,10 +119,10 @@ public final class VolumeSweeper implements AutoCloseable {
                     pass = verdict == Verdict.UNDECIDED ? pass.revisiting(chunk) : pass;
                 }
             }
-            pass = pass.at(page.isEmpty() ? Optional.empty() : Optional.of(page.getLast().id()));
+            pass = pass.withCursor(page.isEmpty() ? Optional.empty() : Optional.of(page.getLast().id()));
             if (page.isEmpty() || System.nanoTime() - due >= 0) {
                 checkpoints.put(name, pass);
-                due = System.nanoTime() + CHECKPOINT_EVERY.toNanos();
+                due = System.nanoTime() + CHECKPOINT_INTERVAL.toNanos();
             }
         } while (!page.isEmpty());
         return findings;

@@ -49,14 +49,14 @@ import io.spillway.cluster.placement.StoragePolicy;
 import io.spillway.cluster.salvage.SalvageStatus;
 import io.spillway.cluster.upkeep.NodeGeneration;
 import io.spillway.cluster.upkeep.Repair;
-import io.spillway.cluster.upkeep.Verification;
+import io.spillway.cluster.upkeep.ChunkScrubber;
 
 /** The cluster as one of its nodes sees it. */
 public final class NodeView implements ClusterView {
     /** Small pages keep each read of a container's database short. */
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
     /** The lookup gives up if the object is overwritten during this many attempts. */
-    private static final int ATTEMPTS = 5;
+    private static final int MAX_ATTEMPTS = 5;
 
     private final VolumeOwner identity;
     private final StoragePolicies policies;
@@ -81,26 +81,26 @@ public final class NodeView implements ClusterView {
     public ClusterStatus status() {
         List<AccountUsage> accounts = directory.accounts().stream().map(directory::usage).flatMap(Optional::stream)
                 .toList();
-        Optional<Damage> standstill = directory.standstill();
-        return new ClusterStatus(identity.cluster(), policies.standard(conscience.nodes()), accounts,
+        Optional<Damage> standstill = directory.writeBlocker();
+        return new ClusterStatus(identity.cluster(), policies.standard(conscience.nodeCount()), accounts,
                 conscience.scores().stream()
                         .map(this::report).sorted(Comparator.comparing(volume -> volume.volume().value())).toList(),
                 conscience.nodeScores().stream()
-                        .map(node -> new NodeReport(node.node(), node.writing(), node.reading(), node.isSilent(),
-                                Stream.concat(troubles(node.facts()).stream(), emptySlots(node.node())).toList()))
+                        .map(node -> new NodeReport(node.node(), node.writeScore(), node.readScore(), node.isSilent(),
+                                Stream.concat(nodeWarnings(node.facts()).stream(), emptySlotWarnings(node.node())).toList()))
                         .sorted(Comparator.comparing(node -> node.node().toString())).toList(),
-                standstill.isEmpty(), damages(standstill), repair.tolerance());
+                standstill.isEmpty(), damageReports(standstill), repair.tolerance());
     }
 
-    private Stream<String> emptySlots(NodeId node) {
-        return policies.find(policies.standard(conscience.nodes())).stream()
-                .filter(policy -> conscience.isThisNode(node) && conscience.isComplete() && !policy.slots().isEmpty()
+    private Stream<String> emptySlotWarnings(NodeId node) {
+        return policies.find(policies.standard(conscience.nodeCount())).stream()
+                .filter(policy -> conscience.isThisNode(node) && conscience.haveAllNodesReported() && !policy.slots().isEmpty()
                         && conscience.scores().stream().noneMatch(volume -> policy.allows(volume.slots())))
                 .map(policy -> "writes fail, because no volume is in a slot of the default storage policy " + policy
                         + ". Correct \"slots\" or \"storage-policies\"");
     }
 
-    private List<String> troubles(NodeFacts node) {
+    private List<String> nodeWarnings(NodeFacts node) {
         Stream<String> absent = node.absent().stream().map(folder -> "it runs without the volume at " + folder
                 + ". Mount its disk and restart the node. If the disk is lost, take it out of \"volumes\" in the"
                 + " configuration; its data is rebuilt from other copies");
@@ -111,30 +111,30 @@ public final class NodeView implements ClusterView {
         return Stream.concat(absent, policies).toList();
     }
 
-    private List<DamageReport> damages(Optional<Damage> standstill) {
+    private List<DamageReport> damageReports(Optional<Damage> standstill) {
         return Stream.of(
-                standstill.or(directory::standstillElsewhere).stream().map(stands -> report("the directory", stands)),
+                standstill.or(directory::writeBlockerOnAnyNode).stream().map(stands -> report("the directory", stands)),
                 stoppedGroups(), stoppedWrites().stream(),
                 conscience.volumes().stream().map(volume -> volume.node()).distinct()
                         .flatMap(node -> NodeGeneration.report(directory, node).stream()),
-                directory.wrongClock().stream().map(wrong -> report("the clock", wrong)),
+                directory.clockSkewWarning().stream().map(wrong -> report("the clock", wrong)),
                 directory.namespaceDamages().stream().map(damage -> report("the directory", damage)),
-                Verification.damage(directory).entrySet().stream()
+                ChunkScrubber.damage(directory).entrySet().stream()
                         .map(lost -> new DamageReport("object " + lost.getKey(), lost.getValue().text(),
                                 lost.getValue().since(), 1)),
-                repair.counted().filter(pass -> pass.count(Repair.LOST) > 0).stream()
+                repair.lastCompletedPass().filter(pass -> pass.count(Repair.LOST) > 0).stream()
                         .map(pass -> new DamageReport("objects without a copy",
                                 "%,d parts of objects were lost with a node or volume"
                                         .formatted(pass.count(Repair.LOST))
                                         + ". \"spillway object lost\" names them. If the old disks still exist, bring them back first;"
                                         + " otherwise put the objects again, or delete them",
                                 pass.begun(), 1)),
-                repair.counted().filter(pass -> pass.count(Repair.UNAVAILABLE) > 0).stream()
+                repair.lastCompletedPass().filter(pass -> pass.count(Repair.UNAVAILABLE) > 0).stream()
                         .map(pass -> new DamageReport("unavailable objects", Plural
                                 .count(pass.count(Repair.UNAVAILABLE), "chunk")
                                 + " cannot be read or rebuilt until a failed disk or node returns. If a disk is permanently lost, run \"spillway volume abandon VOLUME\"; then \"spillway object lost\" names the objects",
                                 pass.begun(), 1)),
-                SalvageStatus.all(directory.texts()).stream()
+                SalvageStatus.list(directory.stateStore()).stream()
                         .filter(salvage -> directory.findContainer(salvage.ref()).isPresent())
                         .map(salvage -> new DamageReport("salvage of bucket " + salvage.bucket(), salvage.summary(),
                                 salvage.begun(), 1)),
@@ -145,15 +145,15 @@ public final class NodeView implements ClusterView {
 
     /** A volume that an operator has locked or drains has no alarm of its own, but too many of them stop all writes. */
     private Optional<DamageReport> stoppedWrites() {
-        Optional<String> refusal = policies.find(policies.standard(conscience.nodes()))
-                .filter(_ -> conscience.scores().stream().anyMatch(volume -> volume.score() == 0 && isSetAside(volume)))
-                .flatMap(this::refusal);
+        Optional<String> refusal = policies.find(policies.standard(conscience.nodeCount()))
+                .filter(_ -> conscience.scores().stream().anyMatch(volume -> volume.score() == 0 && hasOperatorMark(volume)))
+                .flatMap(this::placementError);
         Instant since = writesStoppedSince.orElseGet(directory::time);
         writesStoppedSince = refusal.map(_ -> since);
         return refusal.map(why -> new DamageReport("writes", why, since, 1));
     }
 
-    private Optional<String> refusal(StoragePolicy policy) {
+    private Optional<String> placementError(StoragePolicy policy) {
         try {
             var _ = new Placement(conscience, ThreadLocalRandom.current()).place(policy, Set.of());
             return Optional.empty();
@@ -165,7 +165,7 @@ public final class NodeView implements ClusterView {
     private Stream<DamageReport> stoppedGroups() {
         GroupMap map = directory.groups().map();
         List<Integer> stopped = map.groups().stream().skip(1).filter(group -> !group.forming()
-                && map.tolerance(group, node -> conscience.reaches(GroupMember.nodeOf(node))) < 0)
+                && map.tolerance(group, node -> conscience.isReachable(GroupMember.nodeOf(node))) < 0)
                 .map(GroupMap.Group::id).toList();
         stoppedSince.keySet().retainAll(stopped);
         return stopped.stream().map(id -> new DamageReport("directory group " + id,
@@ -188,24 +188,24 @@ public final class NodeView implements ClusterView {
     private VolumeReport report(VolumeScore volume) {
         VolumeStatus status = volume.status();
         return new VolumeReport(volume.volume().node(), volume.volume().id(), volume.score(), status.totalBytes(),
-                status.freeBytes(), isSetAside(volume), isSetAside(volume) ? volume.why() : state(volume));
+                status.freeBytes(), hasOperatorMark(volume), hasOperatorMark(volume) ? volume.reason() : describeState(volume));
     }
 
-    private boolean isSetAside(VolumeScore volume) {
+    private boolean hasOperatorMark(VolumeScore volume) {
         return conscience.mark(volume.volume().id()).or(() -> conscience.mark(volume.volume().node())).isPresent();
     }
 
-    private String state(VolumeScore volume) {
+    private String describeState(VolumeScore volume) {
         return switch (volume.status().state()) {
             case VolumeStatus.State.Serving _ when volume.status().freeBytes() == 0 ->
                 "full: free space on it, or add a volume";
-            case VolumeStatus.State.Serving _ when volume.score() == 0 -> volume.why();
+            case VolumeStatus.State.Serving _ when volume.score() == 0 -> volume.reason();
             case VolumeStatus.State.Serving _ when !volume.faults().isEmpty() ->
                 "in service, with faults since the start: "
                         + volume.faults();
             case VolumeStatus.State.Serving _ -> "in service";
             case VolumeStatus.State.ReadOnly(String reason) -> "read-only: " + reason;
-            case VolumeStatus.State.Fenced(String reason) when !conscience.reaches(volume.volume().node()) ->
+            case VolumeStatus.State.Fenced(String reason) when !conscience.isReachable(volume.volume().node()) ->
                 "fenced: " + reason + ". Start its node; after ten minutes, its chunks are rebuilt on other nodes";
             case VolumeStatus.State.Fenced(String reason) -> "fenced: " + reason
                     + ". After a minute, its chunks are rebuilt on other volumes where possible. Repair the disk and restart, or"
@@ -219,7 +219,7 @@ public final class NodeView implements ClusterView {
                 .orElseThrow(() -> new ObjectStoreException.NoSuchContainer(ref.container()));
         authoriser.authorise(context, Action.READ_OBJECT,
                 new Resource.ObjectResource(container.account(), ref.container(), ref.key()));
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             ObjectVersion version = resolve(container, ref);
             List<ObjectPlacement.Metachunk> metachunks = metachunks(container, version);
             if (metachunks.size() == version.metachunks()) {
@@ -251,7 +251,7 @@ public final class NodeView implements ClusterView {
     /** Lists a key's versions by prefix, where the key itself sorts first. */
     private List<VersionListing.Entry> versions(ContainerEntry container, ObjectKey key) throws ObjectStoreException {
         return directory.versions(container.ref(),
-                new VersionListRequest(key.value(), "", "", Optional.empty(), ObjectPlacement.VERSIONS)).entries()
+                new VersionListRequest(key.value(), "", "", Optional.empty(), ObjectPlacement.MAX_VERSIONS)).entries()
                 .stream()
                 .filter(entry -> entry.key().equals(key)).toList();
     }
@@ -262,7 +262,7 @@ public final class NodeView implements ClusterView {
         List<ObjectPlacement.Metachunk> all = new ArrayList<>();
         long offset = 0;
         while (all.size() < version.metachunks()) {
-            List<Metachunk> page = directory.metachunks(container.ref(), version.version(), offset, PAGE);
+            List<Metachunk> page = directory.metachunks(container.ref(), version.version(), offset, PAGE_SIZE);
             if (page.isEmpty()) {
                 return all;
             }

@@ -152,10 +152,10 @@ class AccountsTest {
     void aKeyIsDisabledEnabledAndRemovedAtOnceAndForTheNextStart() throws Exception {
         SealedAccessKeys keys = keys();
         keys.add(KEY, Optional.empty());
-        keys.endAt(KEY.id(), Optional.of(now));
+        keys.disableAt(KEY.id(), Optional.of(now));
         assertThat(keys.find(KEY.id())).isEmpty();
         assertThat(keys().find(KEY.id())).isEmpty();
-        keys.endAt(KEY.id(), Optional.empty());
+        keys.disableAt(KEY.id(), Optional.empty());
         assertThat(keys.find(KEY.id())).contains(KEY);
         assertThat(keys().find(KEY.id())).contains(KEY);
         keys.remove(KEY.id());
@@ -168,8 +168,8 @@ class AccountsTest {
         SealedAccessKeys keys = keys();
         Instant expires = now.plus(Duration.ofDays(90));
         keys.add(KEY, Optional.of(expires));
-        keys.endAt(KEY.id(), Optional.of(now));
-        keys.endAt(KEY.id(), Optional.empty());
+        keys.disableAt(KEY.id(), Optional.of(now));
+        keys.disableAt(KEY.id(), Optional.empty());
         AccessKey successor = new AccessKey("SPWYNEW", new Secret("fresh"), ACCOUNT);
         keys.replace(KEY.id(), successor, now.plus(Duration.ofDays(365)));
         assertThat(keys.find(KEY.id())).contains(KEY);
@@ -178,8 +178,8 @@ class AccountsTest {
         for (SealedAccessKeys any : List.of(keys, keys())) {
             assertThat(any.find(KEY.id())).isEmpty();
             assertThat(any.find(successor.id())).isEmpty();
-            assertThat(any.list()).extracting(KeyEntry::end).containsOnly(Optional.of(expires));
-            assertThatThrownBy(() -> any.endAt(KEY.id(), Optional.empty())).hasMessageContaining("expired at");
+            assertThat(any.list()).extracting(KeyEntry::validUntil).containsOnly(Optional.of(expires));
+            assertThatThrownBy(() -> any.disableAt(KEY.id(), Optional.empty())).hasMessageContaining("expired at");
             assertThatThrownBy(() -> any.replace(KEY.id(), new AccessKey("SPWY3", new Secret("x"), ACCOUNT), now))
                     .hasMessageContaining("expired at");
         }

@@ -127,7 +127,7 @@ class KeyRightsAndQuotasTest {
 
     @Test
     void aBucketsQuotaIsExact() throws Exception {
-        quotas.limit(BUCKET, Map.of(Limit.BYTES, Optional.of(30L), Limit.OBJECTS, Optional.of(3L)));
+        quotas.setLimits(BUCKET, Map.of(Limit.BYTES, Optional.of(30L), Limit.OBJECTS, Optional.of(3L)));
         assertExceeded(() -> put(OWNER, BUCKET, "large", 11), "may hold 30 bytes and has 20; 11 more do not fit");
         put(OWNER, BUCKET, "third", 10);
         put(OWNER, BUCKET, "third", 9);
@@ -135,7 +135,7 @@ class KeyRightsAndQuotasTest {
         assertExceeded(() -> copy(OWNER, "third", "fourth"), "may hold 3 objects");
         store.delete(OWNER, ObjectRef.current(BUCKET, new ObjectKey("secret")), WriteCondition.ALWAYS);
         put(OWNER, BUCKET, "fourth", 0);
-        quotas.limit(BUCKET, Map.of(Limit.OBJECTS, Optional.empty()));
+        quotas.setLimits(BUCKET, Map.of(Limit.OBJECTS, Optional.empty()));
         assertThat(quotas.bucket(BUCKET).mostBytes()).contains(30L);
         put(OWNER, BUCKET, "fifth", 0);
         assertThat(quotas.bucket(BUCKET).objects()).isEqualTo(4);
@@ -143,7 +143,7 @@ class KeyRightsAndQuotasTest {
 
     @Test
     void partsOfOpenUploadsCountOnceAndMayAlwaysBeCompleted() throws Exception {
-        quotas.limit(BUCKET, Map.of(Limit.BYTES, Optional.of(30L)));
+        quotas.setLimits(BUCKET, Map.of(Limit.BYTES, Optional.of(30L)));
         UploadRef upload = begin("large");
         CompletedPart _ = part(upload, 1, 7);
         CompletedPart _ = part(upload, 1, 8);
@@ -157,7 +157,7 @@ class KeyRightsAndQuotasTest {
         assertThat(quotas.bucket(BUCKET).bytes()).isEqualTo(22);
 
         store.delete(OWNER, ObjectRef.current(BUCKET, new ObjectKey("large")), WriteCondition.ALWAYS);
-        quotas.limit(ACCOUNT, Map.of(Limit.BYTES, Optional.empty()));
+        quotas.setLimits(ACCOUNT, Map.of(Limit.BYTES, Optional.empty()));
         Thread.sleep(Duration.ofMillis(1100));
         UploadRef aborted = begin("aborted");
         CompletedPart _ = part(aborted, 1, 10);
@@ -210,7 +210,7 @@ class KeyRightsAndQuotasTest {
 
     @Test
     void anAccountHasNoMoreBucketsThanItMay() throws Exception {
-        quotas.limit(ACCOUNT, Map.of(Limit.BUCKETS, Optional.of(2L)));
+        quotas.setLimits(ACCOUNT, Map.of(Limit.BUCKETS, Optional.of(2L)));
         assertThatExceptionOfType(ObjectStoreException.TooManyContainers.class)
                 .isThrownBy(() -> store.createContainer(OWNER, new ContainerName("third"), Optional.empty()));
         store.deleteContainer(OWNER, OTHER);
@@ -219,7 +219,7 @@ class KeyRightsAndQuotasTest {
 
     /** An account's limits are looked up once a second. */
     private void assertExceeded(Map<Limit, Optional<Long>> limits, Call call, String message) throws Exception {
-        quotas.limit(ACCOUNT, limits);
+        quotas.setLimits(ACCOUNT, limits);
         node.directory().countUsage(10);
         Thread.sleep(Duration.ofMillis(1100));
         assertExceeded(call, message);

@@ -106,7 +106,7 @@ class RegistryTest {
         assertThat(targets.find("cold")).contains(COLD);
         assertThat(targets.find("hot")).isEmpty();
         assertThat(policies.list()).containsExactly(second, other);
-        assertThat(policies.newest("archive")).contains(second);
+        assertThat(policies.activeVersion("archive")).contains(second);
         assertThat(policies.find("archive", 1)).contains(first);
         assertThat(policies.find("archive", 3)).isEmpty();
         assertThat(first).isEqualTo(new PolicyRecord("archive", 1, "one", NOON));
@@ -118,13 +118,13 @@ class RegistryTest {
         policies.register("archive", "one");
         assertThat(policies.timing("archive")).contains(new Timing(Optional.empty(), NOON));
         Timing paused = new Timing(Optional.of(NOON.plusSeconds(5)), NOON.plusSeconds(1));
-        policies.time("archive", paused);
+        policies.setTiming("archive", paused);
         policies.register("archive", "two");
         assertThat(policies.timing("archive")).as("a new version keeps them").contains(paused);
         for (int number = 1; number <= PolicyRecords.RUNS_KEPT + 5; number++) {
             PolicyRunRecord run = run(number);
-            policies.record(run);
-            policies.record(number == 3 ? run : run.ended(NOON, run.report(), Optional.empty()));
+            policies.saveRun(run);
+            policies.saveRun(number == 3 ? run : run.ended(NOON, run.report(), Optional.empty()));
         }
         reopen();
         assertThat(policies.timing("archive").orElseThrow().counted()).as("the last run by the clock counts")
@@ -261,10 +261,10 @@ class RegistryTest {
     void aRegistrationThatIsProposedAgainIsAnsweredAlike() {
         OperationId operation = directory.newOperation();
         RegisterPolicy command = new RegisterPolicy("archive", "one");
-        Outcome first = directory.propose(operation, command, Directory.PATIENCE);
+        Outcome first = directory.propose(operation, command, Directory.PROPOSAL_TIMEOUT);
         assertThat(first).isEqualTo(new Outcome.Registered(1, NOON));
         directory.propose(new RegisterPolicy("archive", "two"));
-        assertThat(directory.propose(operation, command, Directory.PATIENCE)).isEqualTo(first);
+        assertThat(directory.propose(operation, command, Directory.PROPOSAL_TIMEOUT)).isEqualTo(first);
         assertThat(directory.policies().inForce()).extracting(PolicyRecord::number).containsExactly(2L);
     }
 

@@ -51,10 +51,10 @@ import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.api.object.RequestContext.Principal;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.ObjectHead;
-import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.cluster.encryption.EncryptionSettings;
 import io.spillway.cluster.encryption.ObjectEncryption;
-import io.spillway.cluster.upkeep.Verification;
+import io.spillway.cluster.upkeep.ChunkScrubber;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -86,7 +86,7 @@ class EncryptedObjectsTest {
     @BeforeAll
     static void writeAtLevel24AndUpgrade() throws Exception {
         new Random(1).nextBytes(TEXT);
-        try (NamespaceRefit level23 = NamespaceRefit
+        try (NamespaceRestore level23 = NamespaceRestore
                 .open(Files.createDirectory(folder.resolve("directory")).resolve("directory.db"))) {
             level23.commit(0);
         }
@@ -293,13 +293,13 @@ class EncryptedObjectsTest {
         byte[] bytes = stored(object);
         bytes[7] ^= 1;
         assertRefused(forge(envelope(object), bytes, size));
-        node.verification().lookAtDoubts();
-        node.verification().forgetOldDamage();
-        assertThat(Verification.damage(node.directory())).containsOnlyKeys("bucket/forged");
+        node.verification().verifySuspects();
+        node.verification().clearStaleDamage();
+        assertThat(ChunkScrubber.damage(node.directory())).containsOnlyKeys("bucket/forged");
 
         forge(envelope(object), stored(object), size);
-        node.verification().forgetOldDamage();
-        assertThat(Verification.damage(node.directory())).isEmpty();
+        node.verification().clearStaleDamage();
+        assertThat(ChunkScrubber.damage(node.directory())).isEmpty();
     }
 
     /** An encrypting copy asks for single bytes, to learn whether a block is the last. */

@@ -378,7 +378,7 @@ final class InMemoryDirectory implements Directory {
             }
 
             @Override
-            public Map<String, String> applied(ContainerRef container) {
+            public Map<String, String> appliedDocuments(ContainerRef container) {
                 return Map.of();
             }
 
@@ -440,7 +440,7 @@ final class InMemoryDirectory implements Directory {
     }
 
     @Override
-    public long countLeftBehind(ContainerRef container) {
+    public long countDivergentVersions(ContainerRef container) {
         return 0;
     }
 
@@ -484,7 +484,7 @@ final class InMemoryDirectory implements Directory {
     public void awaitCurrent() throws ObjectStoreException.Unavailable {}
 
     @Override
-    public List<Optional<Metachunk>> only(ContainerRef container, List<VersionId> versions)
+    public List<Optional<Metachunk>> singleMetachunks(ContainerRef container, List<VersionId> versions)
             throws ObjectStoreException {
         List<Optional<Metachunk>> only = new ArrayList<>(versions.size());
         for (VersionId version : versions) {
@@ -495,7 +495,7 @@ final class InMemoryDirectory implements Directory {
     }
 
     @Override
-    public Optional<ObjectVersion> kept(ContainerRef container, ObjectKey key, VersionId version)
+    public Optional<ObjectVersion> findIncludingExpired(ContainerRef container, ObjectKey key, VersionId version)
             throws ObjectStoreException {
         return exact(container, key, version);
     }

@@ -15,7 +15,7 @@ class NewChunkIdTest {
     private Instant now = Instant.parse("2026-11-26T12:00:00Z");
 
     private ChunkId next() {
-        return NewChunks.id(now.toEpochMilli(), random);
+        return ChunkIdGenerator.nextId(now.toEpochMilli(), random);
     }
 
     private String folder() {

@@ -51,7 +51,7 @@ class RecalledChunksTest {
                     Optional.of(NodeOnDisk.SINGLE), WriteCondition.ALWAYS), BytesSource.of(body));
             ContainerRef container = node.directory().findContainer(CONTAINER).orElseThrow().ref();
             Generation generation = node.directory().candidates().current(container, KEY).orElseThrow().generation();
-            String write = node.localChunks().begin(container, generation);
+            String write = node.localChunks().beginWrite(container, generation);
 
             byte[] other = body.clone();
             other[290_000] ^= 1;

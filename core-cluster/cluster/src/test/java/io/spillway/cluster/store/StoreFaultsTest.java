@@ -113,7 +113,7 @@ class StoreFaultsTest {
             }
 
             @Override
-            public Map<ChecksumAlgorithm, byte[]> expected() {
+            public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
                 return Map.of();
             }
         };
@@ -144,7 +144,7 @@ class StoreFaultsTest {
     @Test
     void aReadWithoutABufferIsToComeAgainAndIsNoFaultOfTheVolume() throws Exception {
         put(body(600_000), StoreOnDisk.SINGLE);
-        long taken = Stream.generate(node.readBuffers::takeIfFree).takeWhile(Optional::isPresent).count();
+        long taken = Stream.generate(node.readBuffers::tryBorrow).takeWhile(Optional::isPresent).count();
         assertThat(taken).isEqualTo(16);
 
         try (ObjectContent content = node.store().get(CONTEXT, REF)) {

@@ -18,7 +18,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.name.StoragePolicyName;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.Authoriser;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.chunk.BlockBuffers;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.chunk.DirectoryChunkVolume;
@@ -66,7 +66,7 @@ final class StoreOnDisk implements AutoCloseable {
                     new VolumeSettings(reserve, readBuffers)));
         }
         InstantSource clock = InstantSource.system();
-        conscience = new Conscience(volumes, NodeFacts.NOTHING, Scoring.USUAL, Set.of(), clock);
+        conscience = new Conscience(volumes, NodeFacts.UNKNOWN, Scoring.DEFAULT, Set.of(), clock);
         StoreSettings settings = new StoreSettings(owner.node(), metachunkBytes, INLINE,
                 new StoragePolicies(Map.of(SINGLE, StoragePolicy.copies(1), TWO, StoragePolicy.copies(2)),
                         SINGLE),
@@ -76,7 +76,7 @@ final class StoreOnDisk implements AutoCloseable {
                 new LocalNode(settings, directory, conscience, new OpenReads(), remote, () -> inlineRoom, threads,
                         clock, new SecureRandom()),
                 authoriser,
-                new ReadNotes(clock, new ScannerKeys(new KeptTexts.InMemoryTexts(), directory.levels(), Object::new)),
+                new ReadTracker(clock, new ScannerKeys(new StateStore.InMemoryStateStore(), directory.levels(), Object::new)),
                 new ObjectEncryption(directory, EncryptionSettings.NONE));
     }
 

@@ -74,7 +74,7 @@ class ErasureRepairTest extends ManyVolumes {
         put("small", "wide", 1000);
 
         assertThat(onDisk("")).hasSize(9);
-        assertThat(repair().count(Repair.READ)).isZero();
+        assertThat(repair().count(Repair.ROWS_READ)).isZero();
         assertThat(repair.tolerance()).contains(new FaultTolerance(2, 0, SIZE + 1000, SIZE * 3 / 2 + 3000, 0, 0));
         assertAllReadable();
     }
@@ -87,12 +87,12 @@ class ErasureRepairTest extends ManyVolumes {
         lose(files().getLast().volume());
         assertAllReadable();
 
-        assertThat(repair().count(Repair.MADE)).isEqualTo(2);
+        assertThat(repair().count(Repair.FILES_WRITTEN)).isEqualTo(2);
 
         lose(files().get(1).volume());
         lose(files().get(2).volume());
         assertAllReadable();
-        assertThat(repair().count(Repair.WAITING)).as("no volume is spare").isOne();
+        assertThat(repair().count(Repair.DEGRADED)).as("no volume is spare").isOne();
         assertThat(repair.tolerance().orElseThrow().volumes()).isZero();
         assertThat(lost()).isEmpty();
 
@@ -108,7 +108,7 @@ class ErasureRepairTest extends ManyVolumes {
         put("key", "narrow", SIZE);
         List<ChunkReplica> before = files();
         damage(before.getFirst(), 0);
-        damage(before.getLast(), ErasureCode.CELL);
+        damage(before.getLast(), ErasureCode.CELL_BYTES);
 
         node.verification().runIfDue();
 
@@ -136,9 +136,9 @@ class ErasureRepairTest extends ManyVolumes {
         open(4);
         put("key", "narrow", SIZE);
         List<ChunkReplica> before = files();
-        node.mark(before.getLast().volume().toString(), Optional.of(new Mark.Draining(false)));
+        node.setMark(before.getLast().volume().toString(), Optional.of(new Mark.Draining(false)));
 
-        assertThat(repair().count(Repair.held(before.getLast().volume()))).isZero();
+        assertThat(repair().count(Repair.volumeCounter(before.getLast().volume()))).isZero();
 
         assertThat(files()).startsWith(before.get(0), before.get(1));
         lose(before.getFirst().volume());
@@ -155,14 +155,14 @@ class ErasureRepairTest extends ManyVolumes {
             DataSecurity wanted = POLICIES.get(new StoragePolicyName(policy)).policy().security();
             store("key", policy);
 
-            assertThat(repair().count(Repair.LEAVING)).isZero();
+            assertThat(repair().count(Repair.MISPLACED)).isZero();
 
-            assertThat(RepairGoal.stored(rows().getFirst())).isEqualTo(wanted);
+            assertThat(RepairGoal.storedScheme(rows().getFirst())).isEqualTo(wanted);
             while (onDisk("").size() > wanted.volumes()) {
                 int _ = node.collector().run();
             }
             assertAllReadable();
-            assertThat(repair().count(Repair.READ)).isZero();
+            assertThat(repair().count(Repair.ROWS_READ)).isZero();
         }
     }
 
@@ -174,7 +174,7 @@ class ErasureRepairTest extends ManyVolumes {
         damage(before.getFirst(), SIZE - 100);
         store("key", "narrow");
 
-        assertThat(repair().count(Repair.LEAVING)).isOne();
+        assertThat(repair().count(Repair.MISPLACED)).isOne();
         assertThat(files()).isEqualTo(before);
     }
 
@@ -185,7 +185,7 @@ class ErasureRepairTest extends ManyVolumes {
         writeTo(volumes.subList(0, writable));
         put("key", "wide", SIZE);
         assertThat(code()).isEqualTo(Optional.ofNullable(writtenAs));
-        assertThat(repair().count(writtenAs == null ? Repair.LEAVING : Repair.WAITING)).isOne();
+        assertThat(repair().count(writtenAs == null ? Repair.MISPLACED : Repair.DEGRADED)).isOne();
         assertAllReadable();
 
         writeTo(volumes);
@@ -203,7 +203,7 @@ class ErasureRepairTest extends ManyVolumes {
         put("key", "narrow", SIZE);
         try (ObjectContent _ = node.store().get(CONTEXT, ObjectRef.current(BUCKET, new ObjectKey("key")))) {
             put("key", "single", 1);
-            while (node.collector().stillRead().isEmpty()) {
+            while (node.collector().pinnedBytes().isEmpty()) {
                 assertThat(node.collector().run()).isZero();
             }
         }
@@ -218,14 +218,14 @@ class ErasureRepairTest extends ManyVolumes {
         long sequence = backups.copyTo(bucket, folder.resolve("backup"));
         RemoteObject backup = new RemoteObject("cold", "f1", "vault", "b/1", Optional.of("v1"), Optional.empty(), 1,
                 "bb".repeat(32));
-        backups.record(bucket, backup, sequence, Optional.empty());
-        assertThat(backups.recorded(bucket).getFirst().complete()).isTrue();
+        backups.recordBackup(bucket, backup, sequence, Optional.empty());
+        assertThat(backups.latestBackups(bucket).getFirst().complete()).isTrue();
 
         repair();
 
         for (boolean complete : List.of(false, false, true)) {
-            assertThat(backups.recorded(bucket).getFirst().complete()).isEqualTo(complete);
-            backups.record(bucket, backup, sequence, Optional.empty());
+            assertThat(backups.latestBackups(bucket).getFirst().complete()).isEqualTo(complete);
+            backups.recordBackup(bucket, backup, sequence, Optional.empty());
         }
     }
 

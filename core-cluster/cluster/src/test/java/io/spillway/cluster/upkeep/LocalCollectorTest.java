@@ -109,7 +109,7 @@ class LocalCollectorTest {
     void besideClientsARunLeavesTheFilesOfPacksToTheNextWhenItsTimeIsOver() throws Exception {
         put(1000);
         ContainerRef bucket = node.directory().findContainer(REF.container()).orElseThrow().ref();
-        ChunkVolume volume = node.conscience().own().getFirst();
+        ChunkVolume volume = node.conscience().localVolumes().getFirst();
         List<ChunkReplica> ofPack = IntStream.range(0, 64)
                 .mapToObj(i -> new ChunkReplica(new ChunkId("%032x".formatted(i)), volume.node(), volume.id()))
                 .toList();

@@ -18,14 +18,14 @@ class LockedVolumesTest extends ManyVolumes {
                 new AccountAuthoriser());
         for (VolumeId volume : volumes) {
             assertThat(view.status().damages()).isEmpty();
-            node.mark(volume.toString(), Optional.of(new Mark.Locked(0)));
+            node.setMark(volume.toString(), Optional.of(new Mark.Locked(0)));
         }
         assertThat(view.status().damages()).singleElement().satisfies(report -> {
             assertThat(report.subject()).isEqualTo("writes");
             assertThat(report.message()).contains("locked 2 of the volumes", "unlock");
         });
 
-        node.mark(volumes.getFirst().toString(), Optional.empty());
+        node.setMark(volumes.getFirst().toString(), Optional.empty());
         assertThat(view.status().damages()).isEmpty();
     }
 }

@@ -94,7 +94,7 @@ abstract class ManyVolumes {
                                 1000, week),
                         ClusterConfiguration.Services.DEFAULT, ClusterConfiguration.Profile.NORMAL, Map.of(),
                         Optional.empty()),
-                new ClusterNode.Surroundings(new AccountAuthoriser(), RemoteChunks.NONE, Clock.systemUTC(),
+                new ClusterNode.Dependencies(new AccountAuthoriser(), RemoteChunks.NONE, Clock.systemUTC(),
                         new SecureRandom()));
         node.repair().close();
         if (bucket == null) {
@@ -107,7 +107,7 @@ abstract class ManyVolumes {
         repair = new Repair(node.directory(), node.conscience(), POLICIES, owner.node(), InstantSource.system(),
                 new Random());
         repair.runIfDue();
-        return repair.counted().orElseThrow();
+        return repair.lastCompletedPass().orElseThrow();
     }
 
     @AfterEach
@@ -118,7 +118,7 @@ abstract class ManyVolumes {
             assertThat(holdings.stream().mapToLong(Holding::objectBytes).sum())
                     .isEqualTo(all.stream().mapToLong(Copies::length).sum());
             for (VolumeId volume : volumes) {
-                assertThat(node.directory().reverse().on(Set.of(volume), bucket, "", -1, 100_000))
+                assertThat(node.directory().reverse().pageOnVolumes(Set.of(volume), bucket, "", -1, 100_000))
                         .isEqualTo(all.stream()
                                 .filter(row -> row.replicas().stream().anyMatch(file -> file.volume().equals(volume)))
                                 .toList());
@@ -151,7 +151,7 @@ abstract class ManyVolumes {
 
     void store(String key, String policy) throws Exception {
         Candidate object = node.directory().candidates().current(bucket, new ObjectKey(key)).orElseThrow();
-        assertThat(node.directory().transitions().store(bucket, new StoragePolicyName(policy), List.of(object)))
+        assertThat(node.directory().transitions().setStoragePolicy(bucket, new StoragePolicyName(policy), List.of(object)))
                 .isOne();
     }
 
@@ -171,7 +171,7 @@ abstract class ManyVolumes {
     }
 
     void lose(VolumeId volume) throws Exception {
-        node.mark(volume.toString(), Optional.of(new Mark.Lost()));
+        node.setMark(volume.toString(), Optional.of(new Mark.Lost()));
         for (Path file : onDisk(volume.toString())) {
             Files.deleteIfExists(file);
         }
@@ -180,7 +180,7 @@ abstract class ManyVolumes {
     /** Lets only these volumes take new files. */
     void writeTo(List<VolumeId> open) throws Exception {
         for (VolumeId volume : volumes) {
-            node.mark(volume.toString(), open.contains(volume) ? Optional.empty() : Optional.of(new Mark.Locked(0)));
+            node.setMark(volume.toString(), open.contains(volume) ? Optional.empty() : Optional.of(new Mark.Locked(0)));
         }
     }
 }

@@ -116,7 +116,7 @@ class MendingTest {
         }
 
         @Override
-        public Map<ChecksumAlgorithm, byte[]> expected() {
+        public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
             return Map.of();
         }
     }
@@ -168,14 +168,14 @@ class MendingTest {
 
         node.verification().runIfDue();
 
-        assertThat(node.verification().progress().count(Verification.EXAMINED)).isEqualTo(2);
-        assertThat(node.verification().progress().count(Verification.REPLACED)).isEqualTo(1);
+        assertThat(node.verification().progress().count(ChunkScrubber.EXAMINED)).isEqualTo(2);
+        assertThat(node.verification().progress().count(ChunkScrubber.REPLACED)).isEqualTo(1);
         List<ChunkReplica> after = copies().getFirst().replicas();
         assertThat(after).hasSize(2).contains(before.getLast()).doesNotContain(before.getFirst());
         // Now the new copy alone has to serve.
         damage(before.getLast());
         assertThat(read("key")).isEqualTo(BODY);
-        assertThat(Verification.damage(node.directory())).isEmpty();
+        assertThat(ChunkScrubber.damage(node.directory())).isEmpty();
     }
 
     /** Reading a folder fails with an error of the system, as reading a bad sector does. */
@@ -201,7 +201,7 @@ class MendingTest {
 
         node.verification().runIfDue();
 
-        assertThat(node.verification().progress().count(Verification.REPLACED)).isOne();
+        assertThat(node.verification().progress().count(ChunkScrubber.REPLACED)).isOne();
         assertThat(copies().getFirst().replicas()).hasSize(2).allMatch(ChunkReplica::isMade).doesNotContain(bad);
     }
 
@@ -215,7 +215,7 @@ class MendingTest {
 
         node.verification().runIfDue();
 
-        assertThat(node.verification().progress().count(Verification.REPLACED)).isZero();
+        assertThat(node.verification().progress().count(ChunkScrubber.REPLACED)).isZero();
         assertThat(copies().getFirst().replicas()).isEqualTo(both);
     }
 
@@ -225,16 +225,16 @@ class MendingTest {
         put("key", NodeOnDisk.SINGLE);
         Path file = makeUnreadable(copies().getFirst().replicas().getFirst());
         node.verification().runIfDue();
-        assertThat(Verification.damage(node.directory())).containsOnlyKeys("bucket/key");
+        assertThat(ChunkScrubber.damage(node.directory())).containsOnlyKeys("bucket/key");
 
         Files.delete(file);
         Files.move(folder.resolve("aside"), file);
         days.set(23);
         node.verification().runIfDue();
-        assertThat(Verification.damage(node.directory())).as("no run is due").hasSize(1);
+        assertThat(ChunkScrubber.damage(node.directory())).as("no run is due").hasSize(1);
         days.set(25);
         node.verification().runIfDue();
-        assertThat(Verification.damage(node.directory())).isEmpty();
+        assertThat(ChunkScrubber.damage(node.directory())).isEmpty();
     }
 
     @Test
@@ -244,7 +244,7 @@ class MendingTest {
         damage(before.getFirst());
 
         assertThat(read("key")).isEqualTo(BODY);
-        node.verification().lookAtDoubts();
+        node.verification().verifySuspects();
 
         assertThat(copies().getFirst().replicas()).hasSize(2).doesNotContain(before.getFirst());
     }
@@ -256,10 +256,10 @@ class MendingTest {
 
         node.verification().runIfDue();
 
-        assertThat(Verification.damage(node.directory())).containsOnlyKeys("bucket/key");
+        assertThat(ChunkScrubber.damage(node.directory())).containsOnlyKeys("bucket/key");
         node.store().delete(CONTEXT, ObjectRef.current(BUCKET, new ObjectKey("key")), WriteCondition.ALWAYS);
-        node.verification().forgetOldDamage();
-        assertThat(Verification.damage(node.directory())).isEmpty();
+        node.verification().clearStaleDamage();
+        assertThat(ChunkScrubber.damage(node.directory())).isEmpty();
     }
 
     @Test
@@ -267,12 +267,12 @@ class MendingTest {
         for (int i = 0; i < 10; i++) {
             put("key" + i, NodeOnDisk.SINGLE);
         }
-        ChunkVolume leaving = node.conscience().own().getFirst();
+        ChunkVolume leaving = node.conscience().localVolumes().getFirst();
         node.repair().runIfDue();
         assertThat(node.repair().isEmpty(leaving.node())).isFalse();
         assertThat(volumes()).contains(leaving.id().toString());
 
-        node.mark(leaving.id().toString(), Optional.of(new Mark.Draining(false)));
+        node.setMark(leaving.id().toString(), Optional.of(new Mark.Draining(false)));
         node.repair().runIfDue();
 
         assertThat(volumes()).hasSize(1).doesNotContain(leaving.id().toString());
@@ -290,10 +290,10 @@ class MendingTest {
         var _ = reopenWithDaysToAdd();
         List<ChunkReplica> before = copies().getFirst().replicas();
         damage(before.getFirst());
-        node.mark(before.getLast().volume().toString(), Optional.of(new Mark.Draining(false)));
+        node.setMark(before.getLast().volume().toString(), Optional.of(new Mark.Draining(false)));
 
         node.repair().runIfDue();
-        node.verification().lookAtDoubts();
+        node.verification().verifySuspects();
 
         assertThat(copies().getFirst().replicas()).hasSize(2).doesNotContainAnyElementsOf(before);
         assertThat(read("key")).isEqualTo(BODY);
@@ -306,8 +306,8 @@ class MendingTest {
             put("key" + i, NodeOnDisk.TWO);
         }
         String leaving = copies().getFirst().replicas().getFirst().volume().toString();
-        node.upkeep().order(Repair.NAME, false, BODY.length);
-        node.mark(leaving, Optional.of(new Mark.Draining(false)));
+        node.upkeep().configure(Repair.NAME, false, BODY.length);
+        node.setMark(leaving, Optional.of(new Mark.Draining(false)));
         disk.addThirdVolume();
         var _ = reopenWithDaysToAdd();
 
@@ -318,7 +318,7 @@ class MendingTest {
                 .isGreaterThan(Duration.ofMillis(1900));
         assertThat(volumes()).hasSize(2).doesNotContain(leaving);
         var _ = reopenWithDaysToAdd();
-        assertThat(node.repair().progress().count(Repair.MADE)).isEqualTo(3);
+        assertThat(node.repair().progress().count(Repair.FILES_WRITTEN)).isEqualTo(3);
     }
 
     @Test
@@ -331,7 +331,7 @@ class MendingTest {
         Files.setAttribute(file, "user:spillway.chunk", StandardCharsets.UTF_8.encode(said.replace("length=300000",
                 "length=300001")));
 
-        node.mark(old.volume().toString(), Optional.of(new Mark.Draining(false)));
+        node.setMark(old.volume().toString(), Optional.of(new Mark.Draining(false)));
         node.repair().runIfDue();
 
         ChunkReplica now = copies().getFirst().replicas().getFirst();
@@ -369,7 +369,7 @@ class MendingTest {
                 .toList();
         long note = ((Outcome.Drawn) node.directory()
                 .propose(new ExpectCopies(bucket, fresh, Instant.now().plusSeconds(3600))).applied()).number();
-        assertThat(node.directory().garbage().due(bucket, Instant.now(), Optional.empty(), 10)).isEmpty();
+        assertThat(node.directory().garbage().dueNotes(bucket, Instant.now(), Optional.empty(), 10)).isEmpty();
 
         assertThat(node.directory().propose(new TakeCopies(bucket,
                 List.of(new Exchange(before.getFirst().owner(), 0, before.getFirst().replicas(),
@@ -380,7 +380,7 @@ class MendingTest {
         assertThat(copies()).extracting(Copies::replicas).containsExactly(List.of(fresh.getFirst()),
                 before.getLast().replicas());
         // The directory's clock may be some milliseconds ahead.
-        assertThat(node.directory().garbage().due(bucket, Instant.now().plusSeconds(1), Optional.empty(), 10))
+        assertThat(node.directory().garbage().dueNotes(bucket, Instant.now().plusSeconds(1), Optional.empty(), 10))
                 .singleElement()
                 .satisfies(due -> assertThat(((GarbageNote.LocalChunks) due).replicas())
                         .containsExactlyInAnyOrder(fresh.getLast(), before.getFirst().replicas().getFirst()));
@@ -392,7 +392,7 @@ class MendingTest {
         ContainerRef bucket = node.directory().findContainer(BUCKET).orElseThrow().ref();
         for (StoragePolicyName policy : List.of(NodeOnDisk.TWO, NodeOnDisk.SINGLE)) {
             Candidate object = node.directory().candidates().current(bucket, new ObjectKey("key")).orElseThrow();
-            assertThat(node.directory().transitions().store(bucket, policy, List.of(object))).isOne();
+            assertThat(node.directory().transitions().setStoragePolicy(bucket, policy, List.of(object))).isOne();
 
             node.repair().runIfDue();
 
@@ -410,10 +410,10 @@ class MendingTest {
         damage(before.get(damaged));
         ContainerRef bucket = node.directory().findContainer(BUCKET).orElseThrow().ref();
         Candidate object = node.directory().candidates().current(bucket, new ObjectKey("key")).orElseThrow();
-        assertThat(node.directory().transitions().store(bucket, NodeOnDisk.SINGLE, List.of(object))).isOne();
+        assertThat(node.directory().transitions().setStoragePolicy(bucket, NodeOnDisk.SINGLE, List.of(object))).isOne();
 
         node.repair().runIfDue();
-        node.verification().lookAtDoubts();
+        node.verification().verifySuspects();
 
         assertThat(copies().getFirst().replicas()).contains(before.get(1 - damaged));
         assertThat(read("key")).isEqualTo(BODY);
@@ -430,7 +430,7 @@ class MendingTest {
 
         node.repair().runIfDue();
 
-        assertThat(node.repair().progress().count(Repair.WAITING)).isOne();
+        assertThat(node.repair().progress().count(Repair.DEGRADED)).isOne();
         assertThat(copies().getFirst().replicas()).isEqualTo(before);
     }
 
@@ -451,10 +451,10 @@ class MendingTest {
         AtomicLong minutes = new AtomicLong();
         Thread passes = Thread.currentThread();
         repair.set(new Repair(node.directory(), node.conscience(), NodeOnDisk.POLICIES,
-                node.conscience().own().getFirst().node(), () -> {
+                node.conscience().localVolumes().getFirst().node(), () -> {
                     if (repair.get() != null && passes == Thread.currentThread()) {
-                        repair.get().counted().ifPresent(
-                                pass -> counted.add(List.of(pass.count(Repair.WAITING), pass.count(Repair.LEAVING))));
+                        repair.get().lastCompletedPass().ifPresent(
+                                pass -> counted.add(List.of(pass.count(Repair.DEGRADED), pass.count(Repair.MISPLACED))));
                     }
                     return Instant.now().plus(Duration.ofMinutes(minutes.incrementAndGet()));
                 }, new Random()));
@@ -463,7 +463,7 @@ class MendingTest {
 
         assertThat(counted).as("waiting and leaving").anyMatch(pass -> pass.getFirst() > 0 && pass.getFirst() < missing)
                 .allMatch(pass -> pass.getFirst() == 0 || pass.getLast() == 1).endsWith(List.of(0L, 0L));
-        assertThat(repair.get().progress().count(Repair.MADE)).isEqualTo(missing);
+        assertThat(repair.get().progress().count(Repair.FILES_WRITTEN)).isEqualTo(missing);
     }
 
     private void storeAs(ContainerRef bucket, String key, StoragePolicyName first, StoragePolicyName then)
@@ -471,7 +471,7 @@ class MendingTest {
         node.store().put(CONTEXT, new PutRequest(BUCKET, new ObjectKey(key), ObjectAttributes.NONE, Set.of(),
                 Optional.of(first), WriteCondition.ALWAYS), new Bytes(ByteBuffer.allocate(10)));
         Candidate object = node.directory().candidates().current(bucket, new ObjectKey(key)).orElseThrow();
-        assertThat(node.directory().transitions().store(bucket, then, List.of(object))).isOne();
+        assertThat(node.directory().transitions().setStoragePolicy(bucket, then, List.of(object))).isOne();
     }
 
     @Test
@@ -487,10 +487,10 @@ class MendingTest {
         node = disk.open(new AccountAuthoriser());
 
         node.repair().runIfDue();
-        assertThat(node.repair().progress().counts()).containsEntry(Repair.WAITING, there)
+        assertThat(node.repair().progress().counts()).containsEntry(Repair.DEGRADED, there)
                 .doesNotContainKey(Repair.LOST);
 
-        node.mark(away.volume().toString(), Optional.of(new Mark.Lost()));
+        node.setMark(away.volume().toString(), Optional.of(new Mark.Lost()));
         node.repair().runIfDue();
         assertThat(node.repair().progress().counts()).containsEntry(Repair.LOST, there);
         ContainerRef bucket = node.directory().candidates().containers(Optional.empty(), 1).getFirst().ref();
@@ -519,13 +519,13 @@ class MendingTest {
         for (int waiting : List.of(0, 1)) {
             seconds.addAndGet(61);
             node.repair().runIfDue();
-            assertThat(node.repair().counted().orElseThrow().count(Repair.WAITING)).isEqualTo(waiting);
+            assertThat(node.repair().lastCompletedPass().orElseThrow().count(Repair.DEGRADED)).isEqualTo(waiting);
         }
 
         Files.move(folder.resolve("unmounted"), identity);
         seconds.addAndGet(2);
         node.repair().runIfDue();
-        assertThat(node.repair().counted().orElseThrow().count(Repair.WAITING)).isZero();
+        assertThat(node.repair().lastCompletedPass().orElseThrow().count(Repair.DEGRADED)).isZero();
     }
 
     @Test
@@ -536,7 +536,7 @@ class MendingTest {
         file(only).toFile().setWritable(true);
         Files.getFileAttributeView(file(only), UserDefinedFileAttributeView.class).delete("spillway.chunk");
 
-        node.mark(only.volume().toString(), Optional.of(new Mark.Draining(false)));
+        node.setMark(only.volume().toString(), Optional.of(new Mark.Draining(false)));
         node.repair().runIfDue();
 
         ChunkReplica made = copies().getFirst().replicas().getFirst();
@@ -560,7 +560,7 @@ class MendingTest {
 
         node.repair().runIfDue();
 
-        assertThat(node.repair().counted().orElseThrow().count(Job.UNREAD)).isOne();
+        assertThat(node.repair().lastCompletedPass().orElseThrow().count(Job.UNREADABLE_BUCKETS)).isOne();
         assertThat(node.repair().isEmpty(self)).isFalse();
     }
 
@@ -575,14 +575,14 @@ class MendingTest {
         for (int i = 0; i < 10; i++) {
             put("key" + i, NodeOnDisk.SINGLE);
         }
-        node.upkeep().order(Verification.NAME, true, 0);
-        assertThat(node.upkeep().find(Verification.NAME).orElseThrow().state()).isEqualTo(JobState.PAUSED);
-        assertThat(node.verification().progress().count(Verification.EXAMINED)).isZero();
-        node.upkeep().order(Verification.NAME, false, 0);
-        JobContract.await(() -> Job.progress(node.directory(), Verification.NAME).values().stream()
+        node.upkeep().configure(ChunkScrubber.NAME, true, 0);
+        assertThat(node.upkeep().find(ChunkScrubber.NAME).orElseThrow().state()).isEqualTo(JobState.PAUSED);
+        assertThat(node.verification().progress().count(ChunkScrubber.EXAMINED)).isZero();
+        node.upkeep().configure(ChunkScrubber.NAME, false, 0);
+        JobContract.await(() -> Job.progress(node.directory(), ChunkScrubber.NAME).values().stream()
                 .anyMatch(run -> run.ended().isPresent()));
-        assertThat(node.verification().progress().count(Verification.EXAMINED)).isEqualTo(10);
-        assertThat(Job.progress(node.directory(), Verification.NAME).values())
+        assertThat(node.verification().progress().count(ChunkScrubber.EXAMINED)).isEqualTo(10);
+        assertThat(Job.progress(node.directory(), ChunkScrubber.NAME).values())
                 .containsExactly(node.verification().progress());
     }
 
@@ -593,23 +593,23 @@ class MendingTest {
             put("key" + i, NodeOnDisk.SINGLE);
         }
         long begun = System.nanoTime();
-        node.upkeep().order(Verification.NAME, false, BODY.length);
-        while (Job.progress(node.directory(), Verification.NAME).isEmpty()) {
+        node.upkeep().configure(ChunkScrubber.NAME, false, BODY.length);
+        while (Job.progress(node.directory(), ChunkScrubber.NAME).isEmpty()) {
             Thread.sleep(10);
         }
         assertThat(Duration.ofNanos(System.nanoTime() - begun)).as("a file a second")
                 .isGreaterThan(Duration.ofMillis(900));
         node.upkeep().close();
         var _ = reopenWithDaysToAdd();
-        assertThat(node.verification().progress().count(Verification.EXAMINED)).isOne();
+        assertThat(node.verification().progress().count(ChunkScrubber.EXAMINED)).isOne();
 
         damage(copies().getFirst().replicas().getFirst());
         damage(copies().getLast().replicas().getFirst());
-        node.upkeep().order(Verification.NAME, false, 1 << 30);
+        node.upkeep().configure(ChunkScrubber.NAME, false, 1 << 30);
         node.verification().runIfDue();
 
         assertThat(node.verification().progress().counts()).as("the first file is not read again")
-                .containsEntry(Verification.EXAMINED, 10L).containsEntry(Verification.DAMAGED, 1L);
+                .containsEntry(ChunkScrubber.EXAMINED, 10L).containsEntry(ChunkScrubber.DAMAGED, 1L);
     }
 
 }

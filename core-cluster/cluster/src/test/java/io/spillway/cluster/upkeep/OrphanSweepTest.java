@@ -233,7 +233,7 @@ class OrphanSweepTest {
         node.store().put(CONTEXT, new PutRequest(CONTAINER, KEY, ObjectAttributes.NONE, Set.of(),
                 Optional.of(NodeOnDisk.TWO), WriteCondition.ALWAYS), new Zeros(3 << 20));
         leave(container());
-        ChunkVolume other = node.conscience().own().stream().filter(each -> !each.id().equals(volume.id())).findFirst()
+        ChunkVolume other = node.conscience().localVolumes().stream().filter(each -> !each.id().equals(volume.id())).findFirst()
                 .orElseThrow();
         OrphanSweep sweep = sweepAfter(Duration.ofDays(2));
         sweeper().run(List.of(failingAfterOneChunk(other), volume), sweep);
@@ -255,6 +255,6 @@ class OrphanSweepTest {
     }
 
     private VolumeSweeper sweeper() {
-        return new VolumeSweeper(node.directory().texts());
+        return new VolumeSweeper(node.directory().stateStore());
     }
 }

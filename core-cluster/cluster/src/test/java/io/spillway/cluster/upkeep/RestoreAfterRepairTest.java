@@ -53,8 +53,8 @@ class RestoreAfterRepairTest extends ManyVolumes {
         }
         try (var moved = new MovedChunks(files, folder.resolve("chunks.db"))) {
             rebuild.relinkWith(moved);
-            rebuild.takeNamespace(folder.resolve("namespace.db"));
-            rebuild.takeContainer(bucket, folder.resolve("bucket.db"),
+            rebuild.addNamespaceBackup(folder.resolve("namespace.db"));
+            rebuild.addContainerBackup(bucket, folder.resolve("bucket.db"),
                     new RemoteObject("cold", "f", "b", "k", Optional.of("v"), Optional.empty(), 1, "00000000"),
                     Instant.now().minusSeconds(1));
             long lost = rebuild.assemble(0, _ -> {}).totals().lost();
@@ -62,7 +62,7 @@ class RestoreAfterRepairTest extends ManyVolumes {
             open(0);
             boolean filling;
             do {
-                filling = node.directory().reverse().fill(bucket);
+                filling = node.directory().reverse().indexNextPage(bucket);
             } while (filling);
             return lost;
         }

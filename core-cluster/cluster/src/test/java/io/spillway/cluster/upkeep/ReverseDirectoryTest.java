@@ -43,7 +43,7 @@ class ReverseDirectoryTest extends ManyVolumes {
         writeTo(volumes);
         lose(volumes.getLast());
 
-        assertThat(repair().counts()).containsEntry(Repair.READ, 1L).containsEntry(Repair.MADE, 1L)
+        assertThat(repair().counts()).containsEntry(Repair.ROWS_READ, 1L).containsEntry(Repair.FILES_WRITTEN, 1L)
                 .containsEntry(Repair.EXAMINED, 51L);
         assertAllReadable();
     }
@@ -56,8 +56,8 @@ class ReverseDirectoryTest extends ManyVolumes {
         }
         List<Copies> found = new ArrayList<>();
         ReverseDirectory reverse = node.directory().reverse();
-        for (List<Copies> page = reverse.on(Set.copyOf(volumes), bucket, "", -1, 64); !page.isEmpty(); page = reverse
-                .on(Set.copyOf(volumes), bucket, page.getLast().owner(), page.getLast().index(), 64)) {
+        for (List<Copies> page = reverse.pageOnVolumes(Set.copyOf(volumes), bucket, "", -1, 64); !page.isEmpty(); page = reverse
+                .pageOnVolumes(Set.copyOf(volumes), bucket, page.getLast().owner(), page.getLast().index(), 64)) {
             found.addAll(page);
         }
         assertThat(found).hasSize(90).isEqualTo(rows());
@@ -78,7 +78,7 @@ class ReverseDirectoryTest extends ManyVolumes {
 
             assertThat(job.run("test", pass)).isTrue();
 
-            assertThat(pass.left()).hasValue(1);
+            assertThat(pass.deferredUrgency()).hasValue(1);
             assertThat(rows()).filteredOn(row -> row.replicas().stream().allMatch(node.conscience()::isGood))
                     .extracting(Copies::length).containsExactly(10L);
         }
@@ -93,11 +93,11 @@ class ReverseDirectoryTest extends ManyVolumes {
         writeTo(volumes);
         store("key", "double");
         NodeId former = new NodeId(UUID.randomUUID());
-        List<ChunkVolume> own = node.conscience().own();
-        Conscience twoNodes = new Conscience(own.subList(0, 1), NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
+        List<ChunkVolume> own = node.conscience().localVolumes();
+        Conscience twoNodes = new Conscience(own.subList(0, 1), NodeFacts.UNKNOWN, Scoring.DEFAULT, Set.of(),
                 InstantSource.system());
-        var online = new Conscience.OtherNode(Optional.of(NodeFacts.NOTHING), 0, true, false);
-        twoNodes.others(List.of(answering(own.getLast(), "node", () -> former)),
+        var online = new Conscience.NodeHealth(Optional.of(NodeFacts.UNKNOWN), 0, true, false);
+        twoNodes.updatePeers(List.of(answering(own.getLast(), "node", () -> former)),
                 Map.of(owner.node(), online, former, online));
         try (Repair earlier = new Repair(node.directory(), twoNodes, POLICIES, owner.node(), InstantSource.system(),
                 new Random())) {
@@ -109,8 +109,8 @@ class ReverseDirectoryTest extends ManyVolumes {
                 RepairPass pass = urgentPass(job)) {
             assertThat(job.run("test", pass)).isTrue();
 
-            assertThat(job.state().count(Repair.SINGLE)).isOne();
-            assertThat(job.state().count(Repair.SURVIVE_NODES + 1)).isZero();
+            assertThat(job.currentProgress().count(Repair.ON_ONE_NODE)).isOne();
+            assertThat(job.currentProgress().count(Repair.SURVIVE_NODES + 1)).isZero();
         }
     }
 
@@ -118,7 +118,7 @@ class ReverseDirectoryTest extends ManyVolumes {
         RepairPlanner planner = new RepairPlanner(node.directory(), node.conscience(), POLICIES, InstantSource.system(),
                 new Random());
         return new RepairPass(planner, new ChunkRepairer(planner, job), job,
-                new RepairPass.Scope(node.conscience().state(), 0, Duration.ofHours(1), false));
+                new RepairPass.Scope(node.conscience().topologyFingerprint(), 0, Duration.ofHours(1), false));
     }
 
     @ParameterizedTest
@@ -132,8 +132,8 @@ class ReverseDirectoryTest extends ManyVolumes {
         }
         // The test's volumes share one large file system.
         Conscience small = new Conscience(
-                node.conscience().own().stream().map(volume -> withCapacity(volume, capacity)).toList(),
-                NodeFacts.NOTHING, Scoring.USUAL, Set.of(),
+                node.conscience().localVolumes().stream().map(volume -> withCapacity(volume, capacity)).toList(),
+                NodeFacts.UNKNOWN, Scoring.DEFAULT, Set.of(),
                 InstantSource.system());
 
         Balancer balancer = new Balancer(node.directory(), small, POLICIES, owner.node(), InstantSource.system(),

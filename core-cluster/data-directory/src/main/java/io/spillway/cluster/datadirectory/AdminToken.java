@@ -12,17 +12,17 @@ import io.spillway.cluster.api.account.Secret;
 
 /** The token of the administration API, in {@code admin-token} of the data directory. */
 public final class AdminToken {
-    private static final String NAME = "admin-token";
-    private static final int BYTES = 32;
+    private static final String FILE_NAME = "admin-token";
+    private static final int TOKEN_BYTES = 32;
 
     private AdminToken() {}
 
     /** Returns the token, creating its file if necessary. */
-    public static Secret ensure(Path dataDirectory, SecureRandom random) throws CredentialsException {
-        Path file = dataDirectory.resolve(NAME);
+    public static Secret readOrCreate(Path dataDirectory, SecureRandom random) throws CredentialsException {
+        Path file = dataDirectory.resolve(FILE_NAME);
         try {
             if (!Files.exists(file)) {
-                PrivateFile.write(file, generate(random, BYTES) + "\n");
+                PrivateFile.write(file, generate(random, TOKEN_BYTES) + "\n");
             }
         } catch (IOException e) {
             throw new CredentialsException("the token file " + file + " cannot be written: " + e, e);
@@ -31,7 +31,7 @@ public final class AdminToken {
     }
 
     public static Secret read(Path dataDirectory) throws CredentialsException {
-        Path file = dataDirectory.resolve(NAME);
+        Path file = dataDirectory.resolve(FILE_NAME);
         try {
             String token = Files.readString(file).strip();
             if (token.isEmpty()) {

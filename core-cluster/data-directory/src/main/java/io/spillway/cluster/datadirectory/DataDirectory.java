@@ -48,9 +48,9 @@ public final class DataDirectory implements AutoCloseable {
         try {
             refuseUnfinishedRestore(path);
             refuseForeign(path);
-            return taken(path);
+            return createAndLock(path);
         } catch (IOException e) {
-            throw unusable(path, e);
+            throw unusableError(path, e);
         }
     }
 
@@ -63,9 +63,9 @@ public final class DataDirectory implements AutoCloseable {
         try {
             boolean again = Files.exists(path.resolve(RESTORING)) && !isComplete(path);
             if (!again) {
-                refuseAnything(path);
+                requireEmpty(path);
             }
-            DataDirectory directory = taken(path);
+            DataDirectory directory = createAndLock(path);
             try {
                 directory.removeAllBut(Set.of(LOCK, RESTORING));
                 PrivateFile.write(path.resolve(RESTORING), "A restore into this folder is not complete.\n");
@@ -75,14 +75,14 @@ public final class DataDirectory implements AutoCloseable {
                 throw e;
             }
         } catch (IOException e) {
-            throw unusable(path, e);
+            throw unusableError(path, e);
         }
     }
 
-    private static DataDirectory taken(Path path) throws DataDirectoryException, IOException {
+    private static DataDirectory createAndLock(Path path) throws DataDirectoryException, IOException {
         Files.createDirectories(path,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        DirectoryLock lock = DirectoryLock.take(path.resolve(LOCK));
+        DirectoryLock lock = DirectoryLock.acquire(path.resolve(LOCK));
         try {
             Optional<NodeIdentity> identity = identityOf(path);
             // Remove the run file that a killed process may have left.
@@ -94,7 +94,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static DataDirectoryException unusable(Path path, IOException e) {
+    private static DataDirectoryException unusableError(Path path, IOException e) {
         return new DataDirectoryException("the data directory " + path + " cannot be used: " + e
                 + "; check its permissions, or name another with --data", e);
     }
@@ -105,7 +105,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** The other process that last claimed the folder, if it is still running. */
-    public static Optional<Long> claimant(Path path) {
+    public static Optional<Long> lockHolder(Path path) {
         return DirectoryLock.lastHolder(path.resolve(LOCK));
     }
 
@@ -185,7 +185,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void refuseAnything(Path path) throws DataDirectoryException, IOException {
+    private static void requireEmpty(Path path) throws DataDirectoryException, IOException {
         if (isComplete(path)) {
             throw new DataDirectoryException("there is a node in " + path
                     + ", which a restore would replace; name an empty folder with --data");

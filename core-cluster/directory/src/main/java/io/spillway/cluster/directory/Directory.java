@@ -16,7 +16,7 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
  */
 public interface Directory extends Proposer, ContainerEntries, ContainerRows {
     /** The timeout outlasts an election plus a slow disk, and few clients have a shorter one. */
-    Duration PATIENCE = Duration.ofSeconds(20);
+    Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(20);
 
     /** Returns a bucket's capacity as its quota and its account's quota limit it, regardless of disks. */
     Containers.Capacity capacityByQuota(ContainerEntry container) throws ObjectStoreException;
@@ -24,7 +24,7 @@ public interface Directory extends Proposer, ContainerEntries, ContainerRows {
     /** Names one operation across its retries: 32 lower-case hex digits. A repeat within a day gets the first answer. */
     record OperationId(String value) {
         public OperationId {
-            HexId.require("operation id", value, 32);
+            HexId.requireValid("operation id", value, 32);
         }
 
         @Override

@@ -35,8 +35,8 @@ public record Holding(long id, NodeId node, VolumeId volume, Shape shape, long c
 
     /** Returns one holding for each chunk file of a metachunk. */
     public static List<Holding> of(List<ChunkReplica> files, long length, Optional<StoragePolicyName> policy) {
-        Shape shape = new Shape(new Location.Local(files).needed(), files.size(), Redundancy.of(files), policy,
-                policy.isPresent() ? (int) Math.min(ErasureCode.MAX_DATA, length / ErasureCode.CELL) : 0);
+        Shape shape = new Shape(new Location.Local(files).filesNeededToRead(), files.size(), Redundancy.of(files), policy,
+                policy.isPresent() ? (int) Math.min(ErasureCode.MAX_DATA, length / ErasureCode.CELL_BYTES) : 0);
         List<Holding> shares = new ArrayList<>();
         for (ChunkReplica file : files) {
             long bytes = file.fragment()

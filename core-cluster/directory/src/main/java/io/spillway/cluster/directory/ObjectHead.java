@@ -57,7 +57,7 @@ public record ObjectHead(ObjectKey key, long size, String etag, ObjectAttributes
                 tags, checksums, storagePolicy, storageClass, partSizes, lock);
     }
 
-    public ObjectHead with(ObjectKey otherKey, ObjectAttributes otherAttributes) {
+    public ObjectHead withKeyAndAttributes(ObjectKey otherKey, ObjectAttributes otherAttributes) {
         return new ObjectHead(otherKey, size, etag, otherAttributes, tags, checksums, storagePolicy, partSizes, lock);
     }
 }

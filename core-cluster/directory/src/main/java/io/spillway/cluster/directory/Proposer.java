@@ -10,7 +10,7 @@ import io.spillway.cluster.directory.Directory.OperationId;
 public interface Proposer {
     /** Proposes under a new operation id. */
     default Outcome propose(Command command) {
-        return propose(newOperation(), command, Directory.PATIENCE);
+        return propose(newOperation(), command, Directory.PROPOSAL_TIMEOUT);
     }
 
     /**
@@ -20,11 +20,11 @@ public interface Proposer {
      * @return {@link Outcome.Unknown} after {@code timeout}, in which case the command may still be applied.
      *     {@link Refusal.Busy} describes only this call, not an earlier one with this ID
      */
-    Outcome propose(OperationId operation, Origin origin, Command command, Duration patience);
+    Outcome propose(OperationId operation, Origin origin, Command command, Duration timeout);
 
     /** Proposes a command on behalf of the appliance itself. */
-    default Outcome propose(OperationId operation, Command command, Duration patience) {
-        return propose(operation, Origin.APPLIANCE, command, patience);
+    default Outcome propose(OperationId operation, Command command, Duration timeout) {
+        return propose(operation, Origin.APPLIANCE, command, timeout);
     }
 
     /** An operation id that has not been used. */

@@ -37,7 +37,7 @@ public record SealedSite(String name, ClusterId id, Optional<String> endpoint, S
         RESTORED
     }
 
-    public SealedSite in(Role other) {
+    public SealedSite withRole(Role other) {
         return new SealedSite(name, id, endpoint, secret, other, epoch, buckets, complete, strict);
     }
 }

@@ -45,19 +45,19 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
         Optional<Settings> settings, List<Item> items, Optional<List<Renamed>> renamed, Optional<Mark> omitsAfter,
         Optional<SectionHistory> history) {
     /** Divergent versions wait for an operator's decision, so they are retained for a hundred years. */
-    public static final Duration LEFT_BEHIND = Duration.ofDays(36_500);
+    public static final Duration DIVERGENT_RETENTION = Duration.ofDays(36_500);
     /**
      * The follower that retains the change log from a failover on, so that an operator can see what clients have done
      * since.
      */
-    public static final String SINCE_CHOSEN = "since-chosen";
+    public static final String SINCE_FAILOVER_FOLLOWER = "since-chosen";
     /**
      * The pseudo rule name of versions that diverged before this site became primary again. No log records what clients
      * have done to them since.
      */
-    public static final String LEFT_EARLIER = "left behind earlier";
+    public static final String EARLIER_DIVERGENCE_RULE = "left behind earlier";
     /** The reason reported when an inline object cannot be replicated. */
-    public static final String DAMAGED = "its bytes are damaged at the other site";
+    public static final String DAMAGED_REASON = "its bytes are damaged at the other site";
     /** The peer site's follower name, which is also the pseudo policy name of versions that it deleted. */
     public static final String SITE = "site";
 
@@ -75,7 +75,7 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
 
     /** The lowest format level at which a site can store all of it. */
     public FormatLevel minimumLevel() {
-        if (omitsAfter.isPresent() || encrypted().anyMatch(head -> Envelope.level(head.attributes()) == FormatLevel.V25)
+        if (omitsAfter.isPresent() || encrypted().anyMatch(head -> Envelope.requiredLevel(head.attributes()) == FormatLevel.V25)
                 || settings.flatMap(Settings::documents).stream().flatMap(documents -> documents.entrySet().stream())
                         .anyMatch(document -> BucketAccess.needsLevel25(document.getKey(), document.getValue()))) {
             return FormatLevel.V25;
@@ -120,7 +120,7 @@ public record Section(List<Epoch> epochs, long from, long to, Instant complete, 
     public record Epoch(long number, ClusterId site, long first) {}
 
     /** Returns the last position on which two epoch lists agree, which is unbounded if they are equal. */
-    public static long common(List<Epoch> one, List<Epoch> other) {
+    public static long lastCommonPosition(List<Epoch> one, List<Epoch> other) {
         int same = 0;
         while (same < one.size() && same < other.size() && one.get(same).equals(other.get(same))) {
             same++;

@@ -3,17 +3,17 @@ package io.spillway.cluster.directory;
 import java.util.List;
 import java.util.Optional;
 
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 
 /** The state rows that all nodes share, and the root group's leadership, which fences changes to them. */
 public interface SharedState extends Proposer {
     /** Returns the store of cluster-wide settings and job checkpoints. */
-    KeptTexts texts();
+    StateStore stateStore();
 
     List<String> settingNames(String prefix);
 
     /** Returns whether this node is the root group's leader. A single node always is. */
-    boolean leads();
+    boolean isLeader();
 
     /** Returns the term, which changes with every new leader. */
     long term();
@@ -26,5 +26,5 @@ public interface SharedState extends Proposer {
      *
      * @param term the term in which the decision's inputs were read
      */
-    Outcome proposeHere(long term, Command command);
+    Outcome proposeAsLeader(long term, Command command);
 }

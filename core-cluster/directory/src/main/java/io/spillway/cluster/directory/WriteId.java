@@ -10,7 +10,7 @@ import io.spillway.cluster.api.name.VersionId;
  */
 public record WriteId(String value) {
     public WriteId {
-        HexId.require("write id", value, 32);
+        HexId.requireValid("write id", value, 32);
     }
 
     public static WriteId of(VersionId version) {

@@ -7,24 +7,24 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 
-import static io.spillway.format1.replay.Trees.bytes;
-import static io.spillway.format1.replay.Trees.encode;
-import static io.spillway.format1.replay.Trees.kind;
-import static io.spillway.format1.replay.Trees.text;
+import static io.spillway.format1.replay.CborTrees.bytes;
+import static io.spillway.format1.replay.CborTrees.encode;
+import static io.spillway.format1.replay.CborTrees.kind;
+import static io.spillway.format1.replay.CborTrees.text;
 
 /** Dispatches a container's commands, and applies those that concern the container as a whole. */
 final class ContainerReplay {
     private static final Set<String> ACCEPTED_WHEN_CLOSED = Set.of("close-file", "abandon", "settle", "defer",
             "advance");
 
-    private final Step step;
+    private final ReplayStep step;
     private final GarbageReplay garbage;
     private final WriteReplay writes;
     private final ObjectReplay objects;
     private final UploadReplay uploads;
     private final IntentReplay intents;
 
-    ContainerReplay(Step step) {
+    ContainerReplay(ReplayStep step) {
         this.step = step;
         this.garbage = new GarbageReplay(step);
         this.writes = new WriteReplay(step, garbage);
@@ -65,7 +65,7 @@ final class ContainerReplay {
 
     /** The newest backup in each target. */
     private List<JsonNode> backups() {
-        return step.tree("SELECT backup FROM container WHERE backup IS NOT NULL").stream()
+        return step.queryTree("SELECT backup FROM container WHERE backup IS NOT NULL").stream()
                 .flatMap(JsonNode::valueStream).toList();
     }
 

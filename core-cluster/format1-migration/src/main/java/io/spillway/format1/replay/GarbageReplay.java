@@ -6,16 +6,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jspecify.annotations.Nullable;
 
-import static io.spillway.format1.replay.Trees.bytes;
-import static io.spillway.format1.replay.Trees.decode;
-import static io.spillway.format1.replay.Trees.encode;
-import static io.spillway.format1.replay.Trees.instant;
-import static io.spillway.format1.replay.Trees.millis;
-import static io.spillway.format1.replay.Trees.object;
-import static io.spillway.format1.replay.Trees.text;
+import static io.spillway.format1.replay.CborTrees.bytes;
+import static io.spillway.format1.replay.CborTrees.decode;
+import static io.spillway.format1.replay.CborTrees.encode;
+import static io.spillway.format1.replay.CborTrees.instant;
+import static io.spillway.format1.replay.CborTrees.millis;
+import static io.spillway.format1.replay.CborTrees.object;
+import static io.spillway.format1.replay.CborTrees.text;
 
 /** Garbage notes. Later commands name them by number, so they are numbered in the first release's order. */
-record GarbageReplay(Step step) {
+record GarbageReplay(ReplayStep step) {
     /** Records chunks as garbage that is due immediately, since no reader outlives the migration. */
     void noteChunks(JsonNode replicas, byte[] write) {
         insert(object().put("@", "local-chunks").set("replicas", replicas), step.now(), write);
@@ -39,7 +39,7 @@ record GarbageReplay(Step step) {
 
     /** Turns a version's remote object, if it has one, into a note. */
     void dropRemoteOf(byte[] version) {
-        step.tree("SELECT object FROM remote WHERE version=?", version).ifPresent(this::noteRemote);
+        step.queryTree("SELECT object FROM remote WHERE version=?", version).ifPresent(this::noteRemote);
         step.update("DELETE FROM remote WHERE version=?", version);
     }
 
@@ -56,13 +56,13 @@ record GarbageReplay(Step step) {
 
     private void insert(ObjectNode note, long due, byte @Nullable [] write) {
         step.update("UPDATE container SET last_note=last_note+1");
-        long id = step.number("SELECT last_note FROM container");
+        long id = step.queryLong("SELECT last_note FROM container");
         step.update("INSERT INTO garbage VALUES (?,?,?,?)", id, due, write,
                 encode(note.put("id", id).put("due", instant(due))));
     }
 
     void settle(long note) {
-        for (byte[] write : step.blobs("SELECT write FROM garbage WHERE id=? AND write IS NOT NULL", note)) {
+        for (byte[] write : step.queryBlobs("SELECT write FROM garbage WHERE id=? AND write IS NOT NULL", note)) {
             step.update("UPDATE write SET live=live-1 WHERE id=?", write);
             step.update("DELETE FROM write WHERE id=? AND live<=0 AND state=?", write, WriteReplay.COMMITTED);
         }

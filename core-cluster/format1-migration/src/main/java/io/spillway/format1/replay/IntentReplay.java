@@ -11,18 +11,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import org.jspecify.annotations.Nullable;
 
-import static io.spillway.format1.replay.Trees.bytes;
-import static io.spillway.format1.replay.Trees.encode;
-import static io.spillway.format1.replay.Trees.instant;
-import static io.spillway.format1.replay.Trees.kind;
-import static io.spillway.format1.replay.Trees.object;
-import static io.spillway.format1.replay.Trees.text;
+import static io.spillway.format1.replay.CborTrees.bytes;
+import static io.spillway.format1.replay.CborTrees.encode;
+import static io.spillway.format1.replay.CborTrees.instant;
+import static io.spillway.format1.replay.CborTrees.kind;
+import static io.spillway.format1.replay.CborTrees.object;
+import static io.spillway.format1.replay.CborTrees.text;
 
 /**
  * Moves and recalls. A step is a compare-and-set of the whole intent. Its proposer could only derive the next state from the expected
  * one, so the order of states is not checked again.
  */
-record IntentReplay(Step step, GarbageReplay garbage, WriteReplay writes) {
+record IntentReplay(ReplayStep step, GarbageReplay garbage, WriteReplay writes) {
     private static final Set<String> FINAL_STATES = Set.of("released", "recalled", "abandoned");
 
     private record Version(String placement, int metachunks) {}
@@ -30,7 +30,7 @@ record IntentReplay(Step step, GarbageReplay garbage, WriteReplay writes) {
     /** A unique index refuses a second open intent for a version. */
     void plan(JsonNode command) {
         JsonNode generation = command.required("generation");
-        Version version = find(generation).orElseThrow(Step.Refused::new);
+        Version version = find(generation).orElseThrow(ReplayStep.Refused::new);
         String from = kind(command.required("movement")).equals("tier") ? "LOCAL" : "REMOTE";
         step.refuseUnless(version.metachunks() > 0 && version.placement().equals(from));
         ObjectNode intent = command.<ObjectNode>deepCopy().retain("container", "generation", "cause", "movement");
@@ -41,7 +41,7 @@ record IntentReplay(Step step, GarbageReplay garbage, WriteReplay writes) {
     }
 
     void advance(JsonNode intent, JsonNode next) {
-        step.refuseUnless(step.tree("SELECT body FROM intent WHERE id=? AND open=1", bytes(intent, "id"))
+        step.refuseUnless(step.queryTree("SELECT body FROM intent WHERE id=? AND open=1", bytes(intent, "id"))
                 .equals(Optional.of(intent)));
         JsonNode state = intent.required("state");
         boolean retry = state.has("attempt") && next.has("attempt")
@@ -73,7 +73,7 @@ record IntentReplay(Step step, GarbageReplay garbage, WriteReplay writes) {
         return step.file().one(
                 "SELECT placement, metachunks FROM version WHERE key=? AND version=? AND size=? AND digest=unhex(?)",
                 row -> new Version(row.text(1), row.integer(2)),
-                Trees.key(generation), bytes(generation, "version"), generation.required("length").asLong(),
+                CborTrees.key(generation), bytes(generation, "version"), generation.required("length").asLong(),
                 text(generation, "digest"));
     }
 
@@ -82,14 +82,14 @@ record IntentReplay(Step step, GarbageReplay garbage, WriteReplay writes) {
         JsonNode remote = intent.requiredAt("/state/remote");
         JsonNode entries = intent.requiredAt("/state/entries");
         step.refuseUnless(entries.size() == version.metachunks());
-        List<byte[]> digests = step.blobs("SELECT sha256 FROM metachunk WHERE owner=? ORDER BY idx", id);
+        List<byte[]> digests = step.queryBlobs("SELECT sha256 FROM metachunk WHERE owner=? ORDER BY idx", id);
         for (int index = 0; index < entries.size(); index++) {
             ObjectNode copy = remote.deepCopy();
             copy.put("sha256", HexFormat.of().formatHex(digests.get(index))).setAll((ObjectNode) entries.get(index));
             step.update("UPDATE metachunk SET remote=? WHERE owner=? AND idx=?", encode(copy), id, index);
         }
         step.update("INSERT INTO remote VALUES (?,?)", id, encode(remote));
-        long change = place(intent, "BOTH", text(remote, "target"), null);
+        long change = setPlacement(intent, "BOTH", text(remote, "target"), null);
         step.update("UPDATE intent SET change_sequence=? WHERE id=?", change, bytes(intent, "id"));
     }
 
@@ -100,14 +100,14 @@ record IntentReplay(Step step, GarbageReplay garbage, WriteReplay writes) {
         garbage.noteChunksOf(versionOf(intent));
         step.update("UPDATE metachunk SET local=NULL, inline=NULL WHERE owner=?", versionOf(intent));
         JsonNode movement = intent.required("movement");
-        place(intent, "REMOTE", text(movement, "target"), text(movement, "storageClass"));
+        setPlacement(intent, "REMOTE", text(movement, "target"), text(movement, "storageClass"));
     }
 
     private void recall(JsonNode intent, Version version) {
         byte[] write = writeOf(intent.required("state"));
         List<JsonNode> fetched = intent.requiredAt("/state/replicas").valueStream().toList();
         step.refuseUnless(fetched.size() == version.metachunks());
-        discardExcept(staged(write), fetched, write);
+        discardExcept(stagedReplicas(write), fetched, write);
         step.update("DELETE FROM metachunk WHERE owner=?", write);
         for (int index = 0; index < fetched.size(); index++) {
             step.update("UPDATE metachunk SET local=?, write=?, inline=NULL WHERE owner=? AND idx=?",
@@ -125,7 +125,7 @@ record IntentReplay(Step step, GarbageReplay garbage, WriteReplay writes) {
             garbage.noteAttempt(intent.required("movement"), state);
         } else if (state.has("writeId")) {
             byte[] write = writeOf(state);
-            List<JsonNode> staged = staged(write);
+            List<JsonNode> staged = stagedReplicas(write);
             writes.abandon(write);
             discardExcept(state.path("replicas").valueStream().toList(), staged, write);
         }
@@ -133,9 +133,9 @@ record IntentReplay(Step step, GarbageReplay garbage, WriteReplay writes) {
     }
 
     /** The replicas of each metachunk that a recall has staged. */
-    private List<JsonNode> staged(byte[] write) {
-        return step.blobs("SELECT local FROM metachunk WHERE owner=? AND local IS NOT NULL ORDER BY idx", write)
-                .stream().map(Trees::decode).toList();
+    private List<JsonNode> stagedReplicas(byte[] write) {
+        return step.queryBlobs("SELECT local FROM metachunk WHERE owner=? AND local IS NOT NULL ORDER BY idx", write)
+                .stream().map(CborTrees::decode).toList();
     }
 
     private void discardExcept(List<JsonNode> metachunks, List<JsonNode> kept, byte[] write) {
@@ -148,13 +148,13 @@ record IntentReplay(Step step, GarbageReplay garbage, WriteReplay writes) {
     private void dropRemoteCopy(JsonNode intent) {
         step.update("UPDATE metachunk SET remote=NULL WHERE owner=?", versionOf(intent));
         garbage.dropRemoteOf(versionOf(intent));
-        place(intent, "LOCAL", null, null);
+        setPlacement(intent, "LOCAL", null, null);
     }
 
     /** Updates the version's placement, and returns the change's log position. */
-    private long place(JsonNode intent, String placement, @Nullable String target, @Nullable String storageClass) {
+    private long setPlacement(JsonNode intent, String placement, @Nullable String target, @Nullable String storageClass) {
         step.update("UPDATE version SET placement=?, target=?, class=? WHERE key=? AND version=?", placement, target,
-                storageClass, Trees.key(intent.required("generation")), versionOf(intent));
+                storageClass, CborTrees.key(intent.required("generation")), versionOf(intent));
         return step.nextChange();
     }
 
@@ -162,8 +162,8 @@ record IntentReplay(Step step, GarbageReplay garbage, WriteReplay writes) {
     private void store(JsonNode intent, JsonNode state) {
         boolean ended = FINAL_STATES.contains(kind(state));
         if (ended) {
-            step.blobs("SELECT body FROM intent WHERE version=? AND open=0", versionOf(intent)).stream()
-                    .map(Trees::decode)
+            step.queryBlobs("SELECT body FROM intent WHERE version=? AND open=0", versionOf(intent)).stream()
+                    .map(CborTrees::decode)
                     .filter(earlier -> !kind(state).equals("abandoned")
                             || kind(earlier.required("state")).equals("abandoned"))
                     .forEach(earlier -> step.update("DELETE FROM intent WHERE id=?", bytes(earlier, "id")));

@@ -16,12 +16,12 @@ import io.spillway.cluster.directory.raft.LogEntries;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.FileFormat;
-import io.spillway.cluster.directory.sqlite.RuleBrokenException;
+import io.spillway.cluster.directory.sqlite.ConstraintViolationException;
 
-import static io.spillway.format1.replay.Trees.bytes;
-import static io.spillway.format1.replay.Trees.decode;
-import static io.spillway.format1.replay.Trees.kind;
-import static io.spillway.format1.replay.Trees.millis;
+import static io.spillway.format1.replay.CborTrees.bytes;
+import static io.spillway.format1.replay.CborTrees.decode;
+import static io.spillway.format1.replay.CborTrees.kind;
+import static io.spillway.format1.replay.CborTrees.millis;
 
 /** The operations after a log's durable position, spooled to disk so that one database at a time can be brought up to date. */
 public final class LogReplay implements AutoCloseable {
@@ -100,29 +100,29 @@ public final class LogReplay implements AutoCloseable {
     }
 
     /** @param header the table whose one row says how far the file has applied the log */
-    private void apply(Database file, String name, String header, Consumer<Step> rules) {
+    private void apply(Database file, String name, String header, Consumer<ReplayStep> rules) {
         long applied = file.one("SELECT applied_index FROM " + header, row -> row.number(1))
                 .orElseThrow(() -> new DamagedFileException(file.file() + " has lost its header row"));
         file.update("BEGIN");
-        spool.each("SELECT operation FROM spool WHERE file=? AND entry>? ORDER BY rowid", row -> {
+        spool.forEachRow("SELECT operation FROM spool WHERE file=? AND entry>? ORDER BY rowid", row -> {
             JsonNode operation = decode(row.bytes(1));
             file.update("UPDATE " + header + " SET log_time=max(log_time,?)", millis(operation, "time"));
             long now = file.one("SELECT log_time FROM " + header, time -> time.number(1)).orElseThrow();
             // A retried proposal is in the log twice, and applied once.
             if (file.update("INSERT OR IGNORE INTO operation (id, time, outcome) VALUES (?,?,x'')",
                     bytes(operation, "id"), now) > 0) {
-                applyAtomically(new Step(file, operation.required("command"), now), rules);
+                applyAtomically(new ReplayStep(file, operation.required("command"), now), rules);
             }
             return true;
         }, name, applied);
         file.update("COMMIT");
     }
 
-    private static void applyAtomically(Step step, Consumer<Step> rules) {
+    private static void applyAtomically(ReplayStep step, Consumer<ReplayStep> rules) {
         step.update("SAVEPOINT step");
         try {
             rules.accept(step);
-        } catch (Step.Refused | RuleBrokenException _) {
+        } catch (ReplayStep.Refused | ConstraintViolationException _) {
             step.update("ROLLBACK TO step");
         }
         step.update("RELEASE step");

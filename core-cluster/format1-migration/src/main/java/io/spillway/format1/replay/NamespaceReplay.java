@@ -7,13 +7,13 @@ import java.util.Set;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import static io.spillway.format1.replay.Trees.bytes;
-import static io.spillway.format1.replay.Trees.encode;
-import static io.spillway.format1.replay.Trees.kind;
-import static io.spillway.format1.replay.Trees.text;
+import static io.spillway.format1.replay.CborTrees.bytes;
+import static io.spillway.format1.replay.CborTrees.encode;
+import static io.spillway.format1.replay.CborTrees.kind;
+import static io.spillway.format1.replay.CborTrees.text;
 
 /** The commands of {@code directory.db}: bucket names, access keys, targets and policies. */
-record NamespaceReplay(Step step) {
+record NamespaceReplay(ReplayStep step) {
     static final Set<String> COMMANDS = Set.of("reserve-name", "activate", "begin-closing", "free-name", "forget",
             "access-key", "usage", "target", "policy", "term");
 
@@ -50,16 +50,16 @@ record NamespaceReplay(Step step) {
     private void reserve(JsonNode command) {
         String account = addAccount();
         String name = text(command, "name");
-        long incarnation = step.number("SELECT last FROM incarnation WHERE account=? AND name=?", account, name) + 1;
+        long incarnation = step.queryLong("SELECT last FROM incarnation WHERE account=? AND name=?", account, name) + 1;
         step.update("REPLACE INTO incarnation VALUES (?,?,?)", account, name, incarnation);
-        byte[] ref = Step.digest("SHA-256",
+        byte[] ref = ReplayStep.digest("SHA-256",
                 List.of((account + "\0" + name + "\0" + incarnation).getBytes(StandardCharsets.UTF_8)));
         step.update("INSERT INTO meta1 VALUES (?,?,?,?,?,?,'CREATING')", HexFormat.of().formatHex(ref), account, name,
                 incarnation, step.now(), command.path("storagePolicy").textValue());
     }
 
     private void putTarget(JsonNode target) {
-        step.tree("SELECT value FROM target WHERE name=?", text(target, "name")).ifPresent(known -> {
+        step.queryTree("SELECT value FROM target WHERE name=?", text(target, "name")).ifPresent(known -> {
             step.refuseUnless(text(known, "kind").equals(text(target, "kind")));
             step.refuseUnless(text(known, "fingerprint").equals(text(target, "fingerprint")));
             step.refuseUnless(known.required("ownerEpoch").asLong() <= target.required("ownerEpoch").asLong());
@@ -69,7 +69,7 @@ record NamespaceReplay(Step step) {
     }
 
     private void register(String policy, String source) {
-        long newest = step.number("SELECT max(number) FROM policy WHERE name=?", policy);
+        long newest = step.queryLong("SELECT max(number) FROM policy WHERE name=?", policy);
         if (!step.exists("SELECT 1 FROM policy WHERE name=? AND number=? AND text=?", policy, newest, source)) {
             step.update("INSERT INTO policy VALUES (?,?,?,?)", policy, newest + 1, step.now(), source);
         }

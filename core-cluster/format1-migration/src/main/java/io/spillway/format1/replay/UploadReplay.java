@@ -8,17 +8,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-import static io.spillway.format1.replay.Trees.bytes;
-import static io.spillway.format1.replay.Trees.encode;
-import static io.spillway.format1.replay.Trees.text;
+import static io.spillway.format1.replay.CborTrees.bytes;
+import static io.spillway.format1.replay.CborTrees.encode;
+import static io.spillway.format1.replay.CborTrees.text;
 
 /** Multipart uploads. A part is a write of its own, whose metachunks pass to the version at completion. */
-record UploadReplay(Step step, WriteReplay writes, ObjectReplay objects) {
+record UploadReplay(ReplayStep step, WriteReplay writes, ObjectReplay objects) {
     private record Part(String write, long size, String etag, int metachunks) {}
 
     void begin(JsonNode command) {
         JsonNode head = command.required("head");
-        step.update("INSERT INTO upload VALUES (?,?,?,?,NULL,NULL)", bytes(command, "upload"), Trees.key(head),
+        step.update("INSERT INTO upload VALUES (?,?,?,?,NULL,NULL)", bytes(command, "upload"), CborTrees.key(head),
                 step.now(), encode(head));
     }
 
@@ -29,10 +29,10 @@ record UploadReplay(Step step, WriteReplay writes, ObjectReplay objects) {
         long size = command.required("size").asLong();
         requireOpen(upload);
         writes.finish(write, write, command.required("metachunks"), size);
-        step.blobs("SELECT write FROM part WHERE upload=? AND number=?", upload, number)
+        step.queryBlobs("SELECT write FROM part WHERE upload=? AND number=?", upload, number)
                 .forEach(writes::dropMetachunks);
         step.update("REPLACE INTO part VALUES (?,?,?,?,?,?,?,?)", upload, number, write, size, text(command, "etag"),
-                step.now(), step.number("SELECT count(*) FROM metachunk WHERE owner=?", write),
+                step.now(), step.queryLong("SELECT count(*) FROM metachunk WHERE owner=?", write),
                 encode(command.required("checksums")));
     }
 
@@ -40,9 +40,9 @@ record UploadReplay(Step step, WriteReplay writes, ObjectReplay objects) {
         byte[] upload = bytes(command, "upload");
         byte[] version = bytes(command, "version");
         ObjectNode head = (ObjectNode) requireOpen(upload);
-        objects.require(head.required("condition"), Trees.key(head));
-        objects.require(command.required("condition"), Trees.key(head));
-        List<Part> parts = chosen(upload, command.required("numbers"));
+        objects.require(head.required("condition"), CborTrees.key(head));
+        objects.require(command.required("condition"), CborTrees.key(head));
+        List<Part> parts = selectParts(upload, command.required("numbers"));
         step.refuseUnless(etag(parts).equals(text(command, "etag")));
         ArrayNode sizes = head.putArray("partSizes");
         int index = 0;
@@ -68,11 +68,11 @@ record UploadReplay(Step step, WriteReplay writes, ObjectReplay objects) {
 
     /** Returns the upload's head. */
     private JsonNode requireOpen(byte[] upload) {
-        return step.tree("SELECT head FROM upload WHERE id=? AND completed IS NULL", upload)
-                .orElseThrow(Step.Refused::new);
+        return step.queryTree("SELECT head FROM upload WHERE id=? AND completed IS NULL", upload)
+                .orElseThrow(ReplayStep.Refused::new);
     }
 
-    private List<Part> chosen(byte[] upload, JsonNode numbers) {
+    private List<Part> selectParts(byte[] upload, JsonNode numbers) {
         List<Part> parts = new ArrayList<>();
         int previous = 0;
         for (JsonNode number : numbers) {
@@ -81,19 +81,19 @@ record UploadReplay(Step step, WriteReplay writes, ObjectReplay objects) {
             parts.add(step.file()
                     .one("SELECT hex(write), size, etag, metachunks FROM part WHERE upload=? AND number=?",
                             row -> new Part(row.text(1), row.number(2), row.text(3), row.integer(4)), upload, previous)
-                    .orElseThrow(Step.Refused::new));
+                    .orElseThrow(ReplayStep.Refused::new));
         }
         return parts;
     }
 
     private static String etag(List<Part> parts) {
         HexFormat hex = HexFormat.of();
-        return hex.formatHex(Step.digest("MD5", parts.stream().map(Part::etag).map(hex::parseHex).toList())) + "-"
+        return hex.formatHex(ReplayStep.digest("MD5", parts.stream().map(Part::etag).map(hex::parseHex).toList())) + "-"
                 + parts.size();
     }
 
     private void dropParts(byte[] upload) {
-        step.blobs("SELECT write FROM part WHERE upload=? ORDER BY number", upload).forEach(writes::dropMetachunks);
+        step.queryBlobs("SELECT write FROM part WHERE upload=? ORDER BY number", upload).forEach(writes::dropMetachunks);
         step.update("DELETE FROM part WHERE upload=?", upload);
     }
 }

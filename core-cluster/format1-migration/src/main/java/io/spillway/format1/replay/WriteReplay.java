@@ -4,24 +4,24 @@ import java.util.HexFormat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 
-import static io.spillway.format1.replay.Trees.bytes;
-import static io.spillway.format1.replay.Trees.decode;
-import static io.spillway.format1.replay.Trees.encode;
-import static io.spillway.format1.replay.Trees.kind;
-import static io.spillway.format1.replay.Trees.text;
+import static io.spillway.format1.replay.CborTrees.bytes;
+import static io.spillway.format1.replay.CborTrees.decode;
+import static io.spillway.format1.replay.CborTrees.encode;
+import static io.spillway.format1.replay.CborTrees.kind;
+import static io.spillway.format1.replay.CborTrees.text;
 
 /** Writes and their metachunks. A write's {@code live} counts the metachunks and garbage notes that refer to its chunk files. */
-record WriteReplay(Step step, GarbageReplay garbage) {
+record WriteReplay(ReplayStep step, GarbageReplay garbage) {
     static final int OPEN = 0;
     static final int COMMITTED = 1;
     static final int ABANDONED = 2;
 
-    boolean is(byte[] write, int state) {
+    boolean hasState(byte[] write, int state) {
         return step.exists("SELECT 1 FROM write WHERE id=? AND state=?", write, state);
     }
 
     boolean canCommit(byte[] write) {
-        return !is(write, COMMITTED) && !is(write, ABANDONED);
+        return !hasState(write, COMMITTED) && !hasState(write, ABANDONED);
     }
 
     void begin(byte[] write) {
@@ -30,10 +30,10 @@ record WriteReplay(Step step, GarbageReplay garbage) {
 
     void stage(JsonNode command) {
         byte[] write = bytes(command, "write");
-        step.refuseUnless(is(write, OPEN));
+        step.refuseUnless(hasState(write, OPEN));
         for (JsonNode metachunk : command.required("metachunks")) {
             int index = metachunk.required("index").asInt();
-            step.tree("SELECT local FROM metachunk WHERE owner=? AND idx=? AND local IS NOT NULL", write, index)
+            step.queryTree("SELECT local FROM metachunk WHERE owner=? AND idx=? AND local IS NOT NULL", write, index)
                     .ifPresent(replaced -> discard(replaced, write));
             step.update("DELETE FROM metachunk WHERE owner=? AND idx=?", write, index);
             insert(write, write, metachunk);
@@ -61,36 +61,36 @@ record WriteReplay(Step step, GarbageReplay garbage) {
     void finish(byte[] owner, byte[] write, JsonNode metachunks, long size) {
         step.refuseUnless(canCommit(write));
         metachunks.forEach(metachunk -> insert(owner, write, metachunk));
-        step.refuseUnless(step.number(
+        step.refuseUnless(step.queryLong(
                 """
                         SELECT count(*)=coalesce(max(idx)+1,0) AND coalesce(sum(length),0)=?2 AND coalesce(max(position+length),0)=?2
                         FROM metachunk WHERE owner=?1""",
                 owner, size) == 1);
-        commit(write, step.number("SELECT count(local) FROM metachunk WHERE owner=?", owner));
+        commit(write, step.queryLong("SELECT count(local) FROM metachunk WHERE owner=?", owner));
     }
 
     void commit(byte[] write, long inFiles) {
         if (inFiles == 0) {
             step.update("DELETE FROM write WHERE id=? AND live=0", write);
         } else {
-            end(write, COMMITTED, inFiles);
+            endWrite(write, COMMITTED, inFiles);
         }
     }
 
     void abandonUnlessInUse(byte[] write) {
-        step.refuseUnless(!is(write, COMMITTED));
+        step.refuseUnless(!hasState(write, COMMITTED));
         String id = HexFormat.of().formatHex(write);
-        step.refuseUnless(step.blobs("SELECT body FROM intent WHERE open=1 AND instr(body,CAST(? AS BLOB))", id)
+        step.refuseUnless(step.queryBlobs("SELECT body FROM intent WHERE open=1 AND instr(body,CAST(? AS BLOB))", id)
                 .stream().noneMatch(recall -> decode(recall).at("/state/writeId").asText().equals(id)));
         abandon(write);
     }
 
     void abandon(byte[] write) {
-        end(write, ABANDONED, is(write, OPEN) ? dropMetachunks(write) : 0);
+        endWrite(write, ABANDONED, hasState(write, OPEN) ? dropMetachunks(write) : 0);
     }
 
     void abandonOpen() {
-        step.blobs("SELECT id FROM write WHERE state=? ORDER BY id", OPEN).forEach(this::abandon);
+        step.queryBlobs("SELECT id FROM write WHERE state=? ORDER BY id", OPEN).forEach(this::abandon);
     }
 
     /** Returns how many of the owner's metachunks had chunk files, which become garbage. */
@@ -100,7 +100,7 @@ record WriteReplay(Step step, GarbageReplay garbage) {
         return noted;
     }
 
-    private void end(byte[] write, int state, long live) {
+    private void endWrite(byte[] write, int state, long live) {
         step.update(
                 "INSERT INTO write VALUES (?1,?2,?3,?4) ON CONFLICT (id) DO UPDATE SET state=?2, live=live+?3, time=?4",
                 write, state, live, step.now());

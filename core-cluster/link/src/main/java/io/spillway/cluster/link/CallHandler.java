@@ -34,15 +34,15 @@ import org.slf4j.event.Level;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed write closes the channel, which ends the call
 final class CallHandler extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(CallHandler.class);
-    private static final int STRANGERS_SECONDS = 60;
+    private static final int UNAUTHENTICATED_TIMEOUT_SECONDS = 60;
 
     private final Service service;
     private final Executor threads;
-    private final Strangers strangers;
+    private final UnauthenticatedConnections unauthenticated;
     private Optional<NodeId> caller = Optional.empty();
-    private @Nullable Future<?> end;
+    private @Nullable Future<?> timeoutTask;
     private @Nullable IncomingCall current;
-    private boolean startsWhenWhole;
+    private boolean dispatchAtEnd;
     /** Whether the connection is closing, so that further requests are discarded. */
     private boolean isDiscarding;
 
@@ -50,14 +50,14 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
      * The connections that have not presented a certificate. At the limit the oldest is closed, so that holding many
      * cannot keep a joining node out. Members count until their handshake ends, which can be hundreds in a burst.
      */
-    static final class Strangers {
-        static final int MOST = 1024;
+    static final class UnauthenticatedConnections {
+        static final int MAX_CONNECTIONS = 1024;
 
         private final Deque<Channel> open = new ArrayDeque<>();
 
         synchronized void add(Channel channel) {
             open.addLast(channel);
-            if (open.size() > MOST) {
+            if (open.size() > MAX_CONNECTIONS) {
                 var _ = open.removeFirst().close();
             }
         }
@@ -67,16 +67,16 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    CallHandler(Service service, Executor threads, Strangers strangers) {
-        this.strangers = strangers;
+    CallHandler(Service service, Executor threads, UnauthenticatedConnections unauthenticated) {
+        this.unauthenticated = unauthenticated;
         this.service = service;
         this.threads = threads;
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        strangers.add(context.channel());
-        end = context.executor().schedule(() -> context.close(), STRANGERS_SECONDS, TimeUnit.SECONDS);
+        unauthenticated.add(context.channel());
+        timeoutTask = context.executor().schedule(() -> context.close(), UNAUTHENTICATED_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         context.read();
     }
 
@@ -85,14 +85,14 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
         if (event instanceof SslHandshakeCompletionEvent shaken && shaken.isSuccess()
                 && callerOf(context).isPresent()) {
             caller = callerOf(context);
-            forget(context);
+            stopTracking(context);
         }
     }
 
-    private void forget(ChannelHandlerContext context) {
-        strangers.remove(context.channel());
-        if (end != null) {
-            boolean _ = end.cancel(false);
+    private void stopTracking(ChannelHandlerContext context) {
+        unauthenticated.remove(context.channel());
+        if (timeoutTask != null) {
+            boolean _ = timeoutTask.cancel(false);
         }
     }
 
@@ -112,9 +112,9 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
             IncomingCall call = new IncomingCall(context, request, caller);
             current = call;
             // Otherwise a quick answer could find the request incomplete, and close the connection.
-            startsWhenWhole = !HttpUtil.isTransferEncodingChunked(request)
+            dispatchAtEnd = !HttpUtil.isTransferEncodingChunked(request)
                     && HttpUtil.getContentLength(request, 0L) == 0;
-            if (!startsWhenWhole) {
+            if (!dispatchAtEnd) {
                 threads.execute(() -> serve(call));
             }
         }
@@ -126,8 +126,8 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
                 return;
             }
             call.offer(content);
-            if (startsWhenWhole) {
-                startsWhenWhole = false;
+            if (dispatchAtEnd) {
+                dispatchAtEnd = false;
                 threads.execute(() -> serve(call));
             }
         }
@@ -154,17 +154,17 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         IncomingCall call = current;
-        if (call == null || call.hasRoom()) {
+        if (call == null || call.canAcceptMore()) {
             context.read();
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        forget(context);
+        stopTracking(context);
         IncomingCall call = current;
         if (call != null) {
-            call.disconnected();
+            call.onDisconnect();
         }
     }
 
@@ -184,7 +184,7 @@ final class CallHandler extends ChannelInboundHandlerAdapter {
         } catch (IOException | RuntimeException e) {
             LOG.atLevel(call.caller().isPresent() ? Level.WARN : Level.DEBUG).setCause(e)
                     .log("{} {} from another node failed", call.method(), call.path());
-            call.refuse(RefusedCall.FAILED, "the request failed on the other node; see that node's log");
+            call.refuse(RefusedCall.INTERNAL_ERROR, "the request failed on the other node; see that node's log");
         }
     }
 

@@ -48,22 +48,22 @@ final class Connection extends ChannelInboundHandlerAdapter {
     static final int CONTINUE = 100;
 
     /** Shared by all clients of the process. */
-    private static final EventLoopGroup LOOPS = Transport.loops("node-client");
-    private static final Duration CONNECT = Duration.ofSeconds(2);
+    private static final EventLoopGroup LOOPS = Transport.newEventLoops("node-client");
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     /** This is too short for a node to have restarted. */
-    private static final long MOMENT = Duration.ofMillis(500).toNanos();
+    private static final long RECENT_UPLOAD_NANOS = Duration.ofMillis(500).toNanos();
 
     private final Channel channel;
     /**
      * The queue holds at most "100 Continue", the final response, and an empty element for the end of the connection.
      */
     private final BlockingQueue<Optional<Response>> responses = new ArrayBlockingQueue<>(3);
-    private volatile Duration timeout = CONNECT;
+    private volatile Duration timeout = CONNECT_TIMEOUT;
     private volatile @Nullable InboundBody body;
     private volatile @Nullable Throwable failure;
     private volatile boolean staysOpen;
     private long idleSince;
-    private boolean hasHeard;
+    private boolean hasResponded;
     private boolean hasUploaded;
 
     record Response(int status, InboundBody body) {}
@@ -79,19 +79,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
         CompletableFuture<Connection> secured = new CompletableFuture<>();
         ChannelFuture connecting = new Bootstrap().group(LOOPS).channel(Transport.clientChannel())
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS,
-                        Math.clamp(timeout.toMillis(), 1, (int) CONNECT.toMillis()))
+                        Math.clamp(timeout.toMillis(), 1, (int) CONNECT_TIMEOUT.toMillis()))
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         Connection connection = new Connection(channel);
-                        SslHandler handler = Transport.secure(channel, tls);
+                        SslHandler handler = Transport.addTlsHandler(channel, tls);
                         handler.setHandshakeTimeoutMillis(Math.max(1, timeout.toMillis()));
                         handler.handshakeFuture().addListener(done -> {
                             boolean _ = done.isSuccess()
                                     ? secured.complete(connection)
                                     : secured.completeExceptionally(done.cause());
                         });
-                        channel.pipeline().addLast(new HttpResponseDecoder(Transport.decoding()),
+                        channel.pipeline().addLast(new HttpResponseDecoder(Transport.decoderConfig()),
                                 new HttpRequestEncoder(), connection);
                     }
                 }).connect(host, address.port());
@@ -117,7 +117,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     Optional<NodeId> peer() throws IOException {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) {
-            throw hungUp();
+            throw closedError();
         }
         return NodeCertificates.nodeOf(tls.engine().getSession().getPeerCertificates());
     }
@@ -126,35 +126,35 @@ final class Connection extends ChannelInboundHandlerAdapter {
         channel.closeFuture().addListener(_ -> action.run());
     }
 
-    void send(String method, String path, byte[] content, Duration patience) {
+    void send(String method, String path, byte[] content, Duration responseTimeout) {
         HttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.valueOf(method), path,
                 Unpooled.wrappedBuffer(content));
         HttpUtil.setContentLength(request, content.length);
-        channel.writeAndFlush(begin(request, patience));
+        channel.writeAndFlush(begin(request, responseTimeout));
     }
 
     /** Begins an upload whose body waits for "100 Continue". */
-    void ask(String path, Duration patience) {
-        HttpRequest request = upload(path);
+    void beginUploadExpectingContinue(String path, Duration responseTimeout) {
+        HttpRequest request = uploadRequest(path);
         HttpUtil.set100ContinueExpected(request, true);
-        channel.writeAndFlush(begin(request, patience));
+        channel.writeAndFlush(begin(request, responseTimeout));
     }
 
     /** Begins an upload whose head leaves with the first bytes of its body. */
-    void announce(String path, Duration patience) {
-        channel.write(begin(upload(path), patience));
+    void beginUpload(String path, Duration responseTimeout) {
+        channel.write(begin(uploadRequest(path), responseTimeout));
     }
 
-    private static HttpRequest upload(String path) {
+    private static HttpRequest uploadRequest(String path) {
         HttpRequest request = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.PUT, path);
         HttpUtil.setTransferEncodingChunked(request, true);
         return request;
     }
 
-    private HttpRequest begin(HttpRequest request, Duration patience) {
-        hasHeard = false;
+    private HttpRequest begin(HttpRequest request, Duration responseTimeout) {
+        hasResponded = false;
         hasUploaded = false;
-        timeout = patience;
+        timeout = responseTimeout;
         request.headers().set(HttpHeaderNames.HOST, "spillway");
         return request;
     }
@@ -170,8 +170,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 discardUnsent();
                 throw new SocketTimeoutException("the other node did not answer within " + timeout.toMillis() + " ms");
             }
-            hasHeard |= next.isPresent();
-            return next.orElseThrow(this::hungUp);
+            hasResponded |= next.isPresent();
+            return next.orElseThrow(this::closedError);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             discardUnsent();
@@ -193,7 +193,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    private IOException hungUp() {
+    private IOException closedError() {
         Throwable cause = failure;
         return cause == null
                 ? new EOFException("the other node closed the connection")
@@ -237,7 +237,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         InboundBody current = body;
-        if (current == null || current.hasRoom()) {
+        if (current == null || current.canAcceptMore()) {
             context.read();
         }
     }
@@ -245,7 +245,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         responses.offer(Optional.empty());
-        Optional.ofNullable(body).ifPresent(current -> current.fail(hungUp()));
+        Optional.ofNullable(body).ifPresent(current -> current.fail(closedError()));
     }
 
     @Override
@@ -255,17 +255,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /** Whether a response has come since the last request. */
-    boolean hasHeard() {
-        return hasHeard;
+    boolean hasResponded() {
+        return hasResponded;
     }
 
-    void uploaded() {
+    void markUploaded() {
         hasUploaded = true;
     }
 
     /** Returns whether the last call was an upload that the peer has just accepted. */
     boolean hasJustUploaded() {
-        return hasUploaded && System.nanoTime() - idleSince < MOMENT;
+        return hasUploaded && System.nanoTime() - idleSince < RECENT_UPLOAD_NANOS;
     }
 
     void markIdle() {

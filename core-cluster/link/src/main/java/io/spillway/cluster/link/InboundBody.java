@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The body of a request or response. The event loop delivers it, one thread reads it, and the socket pauses while that thread lags. */
 public final class InboundBody extends InputStream {
     /** Bounds the queue if the peer sends tiny pieces. */
-    private static final int MOST_PIECES = 64;
+    private static final int MAX_QUEUED_BUFFERS = 64;
 
     private final Channel channel;
     private final Duration timeout;
@@ -33,9 +33,9 @@ public final class InboundBody extends InputStream {
     private boolean isPaused;
     private boolean isClosed;
     /** The buffer of a waiting reader. The event loop fills it, so that the reader wakes only once. */
-    private @Nullable ByteBuffer waiting;
+    private @Nullable ByteBuffer readerBuffer;
     /** The position in that buffer at which the reader wakes. */
-    private int enough;
+    private int wakePosition;
     /** Set at the end of the body. */
     private volatile @Nullable HttpHeaders trailers;
     private @Nullable IOException failure;
@@ -59,7 +59,7 @@ public final class InboundBody extends InputStream {
             if (content instanceof LastHttpContent last) {
                 trailers = last.trailingHeaders();
             }
-            if (waiting != null && drain(waiting)) {
+            if (readerBuffer != null && drain(readerBuffer)) {
                 changed.signal();
             }
         } finally {
@@ -68,11 +68,11 @@ public final class InboundBody extends InputStream {
     }
 
     /** Whether the event loop may read on. If not, the reader resumes it later. */
-    boolean hasRoom() {
+    boolean canAcceptMore() {
         lock.lock();
         try {
             isPaused = !isClosed && trailers == null
-                    && (received - consumed >= Transport.WINDOW || pieces.size() >= MOST_PIECES);
+                    && (received - consumed >= Transport.WINDOW_BYTES || pieces.size() >= MAX_QUEUED_BUFFERS);
             return !isPaused;
         } finally {
             lock.unlock();
@@ -136,8 +136,8 @@ public final class InboundBody extends InputStream {
         lock.lock();
         try {
 
-            enough = start + least;
-            waiting = target;
+            wakePosition = start + least;
+            readerBuffer = target;
             while (!drain(target)) {
                 if (isClosed) {
                     throw new IOException("the other node closed the connection, or the call has ended");
@@ -155,7 +155,7 @@ public final class InboundBody extends InputStream {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while reading from another node");
         } finally {
-            waiting = null;
+            readerBuffer = null;
             lock.unlock();
         }
     }
@@ -177,7 +177,7 @@ public final class InboundBody extends InputStream {
             isPaused = false;
             channel.read();
         }
-        return target.position() >= enough || trailers != null && consumed == received;
+        return target.position() >= wakePosition || trailers != null && consumed == received;
     }
 
     /** Discards the rest. */

@@ -35,9 +35,9 @@ final class IncomingCall implements NodeCall {
      * The timeout for a body that stops arriving. A fragment gets data once per stripe, which takes the slowest client
      * over four minutes.
      */
-    private static final Duration IDLE = Duration.ofMinutes(6);
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(6);
     /** The timeout for a body that the service does not read. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
     private final ChannelHandlerContext context;
     private final String method;
@@ -48,7 +48,7 @@ final class IncomingCall implements NodeCall {
     private volatile boolean isLast;
 
     // Used by the event loop only.
-    private @Nullable Future<?> watch;
+    private @Nullable Future<?> stallCheck;
     private OptionalLong pausedAt = OptionalLong.empty();
 
     // Used by the serving thread only.
@@ -65,7 +65,7 @@ final class IncomingCall implements NodeCall {
         // Without a certificate, one request is allowed: that of a node that joins.
         this.isLast = caller.isEmpty();
         this.isContinueAwaited = HttpUtil.is100ContinueExpected(request);
-        this.body = new InboundBody(context.channel(), IDLE);
+        this.body = new InboundBody(context.channel(), IDLE_TIMEOUT);
     }
 
     @Override
@@ -102,10 +102,10 @@ final class IncomingCall implements NodeCall {
     }
 
     /** Whether the event loop may read on. */
-    boolean hasRoom() {
-        boolean hasRoom = body.hasRoom();
-        if (!hasRoom && watch == null) {
-            watch = context.executor().scheduleWithFixedDelay(this::endIfStalled, TIMEOUT.toNanos(), TIMEOUT.toNanos(),
+    boolean canAcceptMore() {
+        boolean hasRoom = body.canAcceptMore();
+        if (!hasRoom && stallCheck == null) {
+            stallCheck = context.executor().scheduleWithFixedDelay(this::endIfStalled, STALL_TIMEOUT.toNanos(), STALL_TIMEOUT.toNanos(),
                     TimeUnit.NANOSECONDS);
         }
         return hasRoom;
@@ -121,13 +121,13 @@ final class IncomingCall implements NodeCall {
     }
 
     private void stopWatching() {
-        if (watch != null) {
-            boolean _ = watch.cancel(false);
+        if (stallCheck != null) {
+            boolean _ = stallCheck.cancel(false);
         }
     }
 
     /** Drops the unread part of the body, since its caller has given up. */
-    void disconnected() {
+    void onDisconnect() {
         stopWatching();
         body.close();
     }
@@ -154,7 +154,7 @@ final class IncomingCall implements NodeCall {
     }
 
     @Override
-    public void answer(int status, byte[] bytes) {
+    public void respond(int status, byte[] bytes) {
         var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status),
                 Unpooled.wrappedBuffer(bytes));
         response.headers().set(HttpHeaderNames.CONTENT_LENGTH, bytes.length);
@@ -162,7 +162,7 @@ final class IncomingCall implements NodeCall {
     }
 
     @Override
-    public OutboundBody answer() {
+    public OutboundBody respond() {
         var response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
         HttpUtil.setTransferEncodingChunked(response, true);
         context.write(beginAnswer(response));
@@ -182,7 +182,7 @@ final class IncomingCall implements NodeCall {
     /** Runs after the service. Closes the connection if the response has announced that, or is incomplete. */
     void end() {
         if (!isAnswered) {
-            answer(200, new byte[0]);
+            respond(200, new byte[0]);
         }
         body.close();
         buffers.forEach(ByteBuf::release);
@@ -194,7 +194,7 @@ final class IncomingCall implements NodeCall {
 
     void refuse(int status, String why) {
         if (!isAnswered) {
-            answer(status, why.getBytes(StandardCharsets.UTF_8));
+            respond(status, why.getBytes(StandardCharsets.UTF_8));
         }
         end();
     }

@@ -13,11 +13,11 @@ import java.util.Optional;
  * @param host a name or an address; IPv6 without brackets
  */
 public record NodeAddress(String host, int port) {
-    private static final int USUAL = 9322;
-    private static final int MOST = 65_534;
+    private static final int DEFAULT_PORT = 9322;
+    private static final int MAX_PORT = 65_534;
 
     public NodeAddress {
-        if (host.isEmpty() || host.chars().anyMatch(sign -> sign <= ' ' || sign == '/') || port < 1 || port > MOST) {
+        if (host.isEmpty() || host.chars().anyMatch(sign -> sign <= ' ' || sign == '/') || port < 1 || port > MAX_PORT) {
             throw new IllegalArgumentException(
                     "a node's address is HOST:PORT, such as 10.0.0.1:9322, and the next port is used too, not " + host
                             + ":" + port);
@@ -45,7 +45,7 @@ public record NodeAddress(String host, int port) {
                                 && address instanceof Inet4Address)
                         .findFirst();
                 if (found.isPresent()) {
-                    return new NodeAddress(found.get().getHostAddress(), USUAL);
+                    return new NodeAddress(found.get().getHostAddress(), DEFAULT_PORT);
                 }
             }
         } catch (IOException _) {
@@ -56,7 +56,7 @@ public record NodeAddress(String host, int port) {
     }
 
     /** Returns the address of the node's Raft log. */
-    public NodeAddress log() {
+    public NodeAddress raftAddress() {
         return new NodeAddress(host, port + 1);
     }
 

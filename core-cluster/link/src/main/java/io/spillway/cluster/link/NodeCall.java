@@ -29,10 +29,10 @@ public interface NodeCall {
     Optional<String> trailer(String name);
 
     /** Sends a complete response. */
-    void answer(int status, byte[] body) throws IOException;
+    void respond(int status, byte[] body) throws IOException;
 
     /** Starts a streamed response. Close it only on success: the caller sees an unclosed stream as a failure. */
-    OutboundBody answer() throws IOException;
+    OutboundBody respond() throws IOException;
 
     /** Handles calls from other nodes. */
     interface Service {

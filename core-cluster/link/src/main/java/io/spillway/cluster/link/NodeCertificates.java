@@ -49,12 +49,12 @@ import io.spillway.cluster.datadirectory.PrivateFile;
 public final class NodeCertificates {
     private static final String AUTHORITY = "authority";
     private static final String NODE = "node";
-    private static final String TYPE = "PKCS12";
+    private static final String KEY_STORE_TYPE = "PKCS12";
     /** PKCS #12 requires a password. The real protection is the file's owner-only permissions. */
     private static final String PASSWORD = "spillway";
     /** The certificate is renewed this long before it expires. */
-    private static final Duration LEFT = Duration.ofDays(120);
-    private static final Pattern NAME = Pattern.compile("CN=([0-9a-f-]{36})");
+    private static final Duration RENEW_BEFORE_EXPIRY = Duration.ofDays(120);
+    private static final Pattern SUBJECT_PATTERN = Pattern.compile("CN=([0-9a-f-]{36})");
 
     private final Path file;
     private volatile Keys keys;
@@ -69,9 +69,9 @@ public final class NodeCertificates {
     }
 
     /** Creates a cluster's CA and this node's certificate. */
-    public static NodeCertificates found(Path file, ClusterId cluster, NodeId node, String host) throws IOException {
+    public static NodeCertificates createForNewCluster(Path file, ClusterId cluster, NodeId node, String host) throws IOException {
         try {
-            return accept(file, issue(CertificateAuthority.create(cluster), node, host));
+            return install(file, issue(CertificateAuthority.create(cluster), node, host));
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot issue a certificate for " + host + ": " + e.getMessage(), e);
         }
@@ -82,8 +82,8 @@ public final class NodeCertificates {
         return new NodeCertificates(file);
     }
 
-    /** Stores a certificate file issued by {@link #forNode}. */
-    public static NodeCertificates accept(Path file, byte[] given) throws IOException {
+    /** Stores a certificate file issued by {@link #issueFor}. */
+    public static NodeCertificates install(Path file, byte[] given) throws IOException {
         Files.createDirectories(Objects.requireNonNull(file.toAbsolutePath().getParent()),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         PrivateFile.write(file, given);
@@ -91,7 +91,7 @@ public final class NodeCertificates {
     }
 
     /** Issues a certificate file for another node, including the CA. */
-    public byte[] forNode(NodeId node, String host) throws IOException {
+    public byte[] issueFor(NodeId node, String host) throws IOException {
         try {
             return issue(
                     new CertificateAuthority((KeyStore.PrivateKeyEntry) load(file).getEntry(AUTHORITY, protection())),
@@ -103,7 +103,7 @@ public final class NodeCertificates {
 
     private static byte[] issue(CertificateAuthority authority, NodeId node, String host)
             throws IOException, GeneralSecurityException {
-        KeyStore store = empty();
+        KeyStore store = emptyKeyStore();
         store.setEntry(AUTHORITY, authority.entry(), protection());
         store.setEntry(NODE, authority.issue(node, host), protection());
         ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -121,10 +121,10 @@ public final class NodeCertificates {
      * @return whether it was renewed
      */
     public boolean renewIfDue(Instant now, NodeId node, String host) throws IOException {
-        if (Duration.between(now, keys.node.getNotAfter().toInstant()).compareTo(LEFT) > 0) {
+        if (Duration.between(now, keys.node.getNotAfter().toInstant()).compareTo(RENEW_BEFORE_EXPIRY) > 0) {
             return false;
         }
-        PrivateFile.write(file, forNode(node, host));
+        PrivateFile.write(file, issueFor(node, host));
         keys = read(file);
         return true;
     }
@@ -159,7 +159,7 @@ public final class NodeCertificates {
         }
     }
 
-    public Instant expires() {
+    public Instant expiresAt() {
         return keys.node.getNotAfter().toInstant();
     }
 
@@ -179,7 +179,7 @@ public final class NodeCertificates {
 
     /** Returns a key manager that presents this node's current certificate. */
     public X509ExtendedKeyManager keyManager() {
-        return new Newest();
+        return new ReloadingKeyManager();
     }
 
     /** Trusts the nodes of this cluster, and nobody else. */
@@ -190,13 +190,13 @@ public final class NodeCertificates {
     /** The node that a certificate of this cluster belongs to. */
     static Optional<NodeId> nodeOf(Certificate[] chain) {
         return chain.length > 0 && chain[0] instanceof X509Certificate certificate
-                ? Optional.of(NAME.matcher(certificate.getSubjectX500Principal().getName())).filter(Matcher::find)
+                ? Optional.of(SUBJECT_PATTERN.matcher(certificate.getSubjectX500Principal().getName())).filter(Matcher::find)
                         .map(name -> new NodeId(UUID.fromString(name.group(1))))
                 : Optional.empty();
     }
 
     private static KeyStore load(Path file) throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(TYPE);
+        KeyStore store = KeyStore.getInstance(KEY_STORE_TYPE);
         try (InputStream in = Files.newInputStream(file)) {
             store.load(in, PASSWORD.toCharArray());
         }
@@ -208,11 +208,11 @@ public final class NodeCertificates {
             KeyStore store = load(file);
             X509Certificate authority = (X509Certificate) store.getCertificate(AUTHORITY);
             Certificate[] chain = store.getCertificateChain(NODE);
-            KeyStore own = empty();
+            KeyStore own = emptyKeyStore();
             own.setKeyEntry(NODE, store.getKey(NODE, PASSWORD.toCharArray()), PASSWORD.toCharArray(), chain);
             KeyManagerFactory managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             managers.init(own, PASSWORD.toCharArray());
-            return new Keys((X509ExtendedKeyManager) managers.getKeyManagers()[0], trusting(authority), authority,
+            return new Keys((X509ExtendedKeyManager) managers.getKeyManagers()[0], trustManagerFor(authority), authority,
                     (X509Certificate) chain[0]);
         } catch (GeneralSecurityException | RuntimeException e) {
             throw unusable(file, e);
@@ -220,7 +220,7 @@ public final class NodeCertificates {
     }
 
     /** Returns a trust manager that accepts certificates of the CA with this fingerprint. */
-    static X509TrustManager trusting(byte[] fingerprint) {
+    static X509TrustManager trustManagerFor(byte[] fingerprint) {
         return new X509TrustManager() {
             @Override
             public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
@@ -248,17 +248,17 @@ public final class NodeCertificates {
         };
     }
 
-    private static X509ExtendedTrustManager trusting(X509Certificate authority)
+    private static X509ExtendedTrustManager trustManagerFor(X509Certificate authority)
             throws IOException, GeneralSecurityException {
-        KeyStore trusted = empty();
+        KeyStore trusted = emptyKeyStore();
         trusted.setCertificateEntry(AUTHORITY, authority);
         TrustManagerFactory managers = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         managers.init(trusted);
         return (X509ExtendedTrustManager) managers.getTrustManagers()[0];
     }
 
-    private static KeyStore empty() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance(TYPE);
+    private static KeyStore emptyKeyStore() throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance(KEY_STORE_TYPE);
         store.load(null, null);
         return store;
     }
@@ -269,7 +269,7 @@ public final class NodeCertificates {
     }
 
     /** Asks for the certificate at each handshake, so that a new one needs no restart. */
-    private final class Newest extends X509ExtendedKeyManager {
+    private final class ReloadingKeyManager extends X509ExtendedKeyManager {
         @Override
         public String[] getClientAliases(String type, Principal[] issuers) {
             return keys.own.getClientAliases(type, issuers);

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /** A blocking, thread-safe client of one other node, with a connection pool. */
 public final class NodeClient implements AutoCloseable {
     /** A burst of requests keeps its connections. An idle one holds no buffers. */
-    private static final int KEPT = 1024;
+    private static final int MAX_IDLE_CONNECTIONS = 1024;
     /** This is well below the idle timeouts of peers and firewalls. */
-    private static final long KEPT_FOR = TimeUnit.SECONDS.toNanos(30);
+    private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final NodeAddress address;
     private final Optional<NodeId> expected;
@@ -40,21 +40,21 @@ public final class NodeClient implements AutoCloseable {
 
     /** @param expected the node that must answer */
     public NodeClient(NodeAddress address, NodeId expected, NodeCertificates certificates) {
-        this(address, Optional.of(expected), mutual(certificates));
+        this(address, Optional.of(expected), mutualTls(certificates));
     }
 
     /** Creates a client that accepts any node of the cluster at the address. */
     public NodeClient(NodeAddress address, NodeCertificates certificates) {
-        this(address, Optional.empty(), mutual(certificates));
+        this(address, Optional.empty(), mutualTls(certificates));
     }
 
     /**
      * Creates a client for a joining node, which has no certificate and pins the cluster's
      * {@link NodeCertificates#fingerprint}.
      */
-    public static NodeClient unknown(NodeAddress address, byte[] authority) {
+    public static NodeClient forJoining(NodeAddress address, byte[] authority) {
         return new NodeClient(address, Optional.empty(),
-                SslContextBuilder.forClient().trustManager(NodeCertificates.trusting(authority)));
+                SslContextBuilder.forClient().trustManager(NodeCertificates.trustManagerFor(authority)));
     }
 
     /** Accepts any certificate, so the caller must encrypt and authenticate the messages itself. */
@@ -63,7 +63,7 @@ public final class NodeClient implements AutoCloseable {
                 SslContextBuilder.forClient().trustManager(InsecureTrustManagerFactory.INSTANCE));
     }
 
-    private static SslContextBuilder mutual(NodeCertificates certificates) {
+    private static SslContextBuilder mutualTls(NodeCertificates certificates) {
         return SslContextBuilder.forClient().keyManager(certificates.keyManager())
                 .trustManager(certificates.trustManager());
     }
@@ -90,26 +90,26 @@ public final class NodeClient implements AutoCloseable {
     /**
      * Sends a request and returns the whole response.
      *
-     * @param patience the timeout for each part of the response
+     * @param timeout the timeout for each part of the response
      * @throws RefusedCall if the peer rejects it
      * @throws ConnectException if it never reached the peer
      * @throws IOException if the outcome is unknown
      */
-    public byte[] call(String method, String path, byte[] body, Duration patience) throws IOException {
-        try (Answer answer = open(method, path, body, patience)) {
+    public byte[] call(String method, String path, byte[] body, Duration timeout) throws IOException {
+        try (StreamedResponse answer = open(method, path, body, timeout)) {
             return answer.body().readAllBytes();
         }
     }
 
     /** Sends a non-idempotent request on a new connection, and never retries it. */
-    public byte[] once(String path, byte[] body, Duration patience) throws IOException {
-        try (Answer answer = over(connect(patience), connection -> send(connection, "POST", path, body, patience))) {
+    public byte[] callAtMostOnce(String path, byte[] body, Duration timeout) throws IOException {
+        try (StreamedResponse answer = runOn(connect(timeout), connection -> send(connection, "POST", path, body, timeout))) {
             return answer.body().readAllBytes();
         }
     }
 
     /** A streamed response. */
-    public interface Answer extends AutoCloseable {
+    public interface StreamedResponse extends AutoCloseable {
         InboundBody body();
 
         /** Returns the connection to the pool if the response was read completely. */
@@ -118,14 +118,14 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /** Sends a request like {@link #call}, but streams the response. */
-    public Answer open(String method, String path, byte[] body, Duration patience) throws IOException {
-        return first(patience, connection -> send(connection, method, path, body, patience));
+    public StreamedResponse open(String method, String path, byte[] body, Duration timeout) throws IOException {
+        return withPooledConnection(timeout, connection -> send(connection, method, path, body, timeout));
     }
 
-    private Answer send(Connection connection, String method, String path, byte[] body, Duration patience)
+    private StreamedResponse send(Connection connection, String method, String path, byte[] body, Duration timeout)
             throws IOException {
-        connection.send(method, path, body, patience);
-        return answer(connection, connection.response());
+        connection.send(method, path, body, timeout);
+        return toResponse(connection, connection.response());
     }
 
     /**
@@ -133,49 +133,49 @@ public final class NodeClient implements AutoCloseable {
      *
      * @throws RefusedCall if the peer rejects it
      */
-    public Upload upload(String path, Duration patience) throws IOException {
-        return first(patience, connection -> begin(connection, path, patience));
+    public Upload upload(String path, Duration timeout) throws IOException {
+        return withPooledConnection(timeout, connection -> begin(connection, path, timeout));
     }
 
     /**
      * Starts an upload, skipping the "100 Continue" round trip if the connection has just completed another. A
      * rejection then aborts both the upload and the connection.
      */
-    public Upload uploadNext(String path, Duration patience) throws IOException {
-        return first(patience, connection -> {
+    public Upload uploadNext(String path, Duration timeout) throws IOException {
+        return withPooledConnection(timeout, connection -> {
             if (!connection.hasJustUploaded()) {
-                return begin(connection, path, patience);
+                return begin(connection, path, timeout);
             }
-            connection.announce(path, patience);
+            connection.beginUpload(path, timeout);
             return new Upload(connection);
         });
     }
 
     private interface Call<T> {
-        T over(Connection connection) throws IOException;
+        T runOn(Connection connection) throws IOException;
     }
 
     /** Runs a call on a pooled connection, or on a new one if there is none or it is stale. */
-    private <T> T first(Duration patience, Call<T> call) throws IOException {
-        Connection kept = takeIdle();
-        if (kept != null) {
+    private <T> T withPooledConnection(Duration timeout, Call<T> call) throws IOException {
+        Connection pooled = takeIdle();
+        if (pooled != null) {
             try {
-                return over(kept, call);
+                return runOn(pooled, call);
             } catch (RefusedCall | InterruptedIOException e) {
                 throw e;
             } catch (IOException e) {
-                if (kept.hasHeard()) {
+                if (pooled.hasResponded()) {
                     throw e;
                 }
                 // The other node was restarted meanwhile: it has closed the connection, and the call did not arrive.
             }
         }
-        return over(connect(patience), call);
+        return runOn(connect(timeout), call);
     }
 
-    private static <T> T over(Connection connection, Call<T> call) throws IOException {
+    private static <T> T runOn(Connection connection, Call<T> call) throws IOException {
         try {
-            return call.over(connection);
+            return call.runOn(connection);
         } catch (RefusedCall e) {
             throw e;
         } catch (IOException e) {
@@ -184,8 +184,8 @@ public final class NodeClient implements AutoCloseable {
         }
     }
 
-    private Upload begin(Connection connection, String path, Duration patience) throws IOException {
-        connection.ask(path, patience);
+    private Upload begin(Connection connection, String path, Duration timeout) throws IOException {
+        connection.beginUploadExpectingContinue(path, timeout);
         Response head = connection.response();
         if (head.status() != Connection.CONTINUE) {
             // The request stays incomplete, so the connection cannot carry another.
@@ -223,9 +223,9 @@ public final class NodeClient implements AutoCloseable {
         /** Ends the body with a trailer, and waits for the response. */
         public void end(String trailer, String value) throws IOException {
             body.end(trailer, value);
-            try (Answer answer = answer(connection, connection.response())) {
+            try (StreamedResponse answer = toResponse(connection, connection.response())) {
                 int _ = answer.body().read();
-                connection.uploaded();
+                connection.markUploaded();
             } catch (RefusedCall e) {
                 throw e;
             } catch (IOException e) {
@@ -248,14 +248,14 @@ public final class NodeClient implements AutoCloseable {
         return new RefusedCall(head.status(), why.isEmpty() ? address + " refused the request" : why);
     }
 
-    private Answer answer(Connection connection, Response head) throws IOException {
+    private StreamedResponse toResponse(Connection connection, Response head) throws IOException {
         InboundBody body = head.body();
         if (head.status() / 100 != 2) {
             RefusedCall refusal = refusal(head);
-            giveBack(connection, body);
+            returnToPool(connection, body);
             throw refusal;
         }
-        return new Answer() {
+        return new StreamedResponse() {
             private boolean isClosed;
 
             @Override
@@ -267,7 +267,7 @@ public final class NodeClient implements AutoCloseable {
             public void close() {
                 if (!isClosed) {
                     isClosed = true;
-                    giveBack(connection, body);
+                    returnToPool(connection, body);
                 }
             }
         };
@@ -275,16 +275,16 @@ public final class NodeClient implements AutoCloseable {
 
     private @Nullable Connection takeIdle() {
         synchronized (idle) {
-            while (!idle.isEmpty() && !idle.getFirst().isReusable(KEPT_FOR)) {
+            while (!idle.isEmpty() && !idle.getFirst().isReusable(MAX_IDLE_NANOS)) {
                 idle.removeFirst().close();
             }
             return idle.pollLast();
         }
     }
 
-    private void giveBack(Connection connection, InboundBody body) {
+    private void returnToPool(Connection connection, InboundBody body) {
         synchronized (idle) {
-            if (body.isConsumed() && connection.staysOpen() && !closed && idle.size() < KEPT) {
+            if (body.isConsumed() && connection.staysOpen() && !closed && idle.size() < MAX_IDLE_CONNECTIONS) {
                 connection.markIdle();
                 idle.addLast(connection);
                 return;
@@ -293,9 +293,9 @@ public final class NodeClient implements AutoCloseable {
         connection.close();
     }
 
-    private Connection connect(Duration patience) throws IOException {
+    private Connection connect(Duration timeout) throws IOException {
         try {
-            return over(Connection.open(address, tls, patience), connection -> {
+            return runOn(Connection.open(address, tls, timeout), connection -> {
                 if (expected.isPresent() && !connection.peer().equals(expected)) {
                     throw new IOException(address + " is not node " + expected.get()
                             + "; if that one has moved, have it join again");
@@ -313,7 +313,7 @@ public final class NodeClient implements AutoCloseable {
     }
 
     /** Aborts all running calls, which would otherwise wait many minutes for a dead machine. */
-    public void hangUp() {
+    public void abortCalls() {
         open.forEach(Connection::abort);
     }
 

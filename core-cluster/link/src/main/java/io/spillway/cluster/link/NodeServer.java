@@ -25,12 +25,12 @@ import io.spillway.cluster.link.NodeCall.Service;
 
 /** The HTTPS server for calls from other nodes. */
 public final class NodeServer implements AutoCloseable {
-    private static final Duration CLOSING = Duration.ofSeconds(2);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
     private final EventLoopGroup loops;
     private final ExecutorService threads;
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    private final CallHandler.Strangers strangers = new CallHandler.Strangers();
+    private final CallHandler.UnauthenticatedConnections unauthenticated = new CallHandler.UnauthenticatedConnections();
     private final Channel listening;
 
     /** @throws IOException if the address cannot be bound */
@@ -39,20 +39,20 @@ public final class NodeServer implements AutoCloseable {
         SslContext tls = Transport.tls(SslContextBuilder.forServer(certificates.keyManager())
                 .trustManager(certificates.trustManager()).clientAuth(ClientAuth.OPTIONAL));
         this.threads = Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("node-call-", 0).factory());
-        this.loops = Transport.loops("node-link");
+        this.loops = Transport.newEventLoops("node-link");
         ChannelFuture bound = new ServerBootstrap().group(loops).channel(Transport.serverChannel())
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         connections.add(channel);
-                        SslHandler _ = Transport.secure(channel, tls);
-                        channel.pipeline().addLast(new HttpRequestDecoder(Transport.decoding()),
-                                new HttpResponseEncoder(), new CallHandler(service, threads, strangers));
+                        SslHandler _ = Transport.addTlsHandler(channel, tls);
+                        channel.pipeline().addLast(new HttpRequestDecoder(Transport.decoderConfig()),
+                                new HttpResponseEncoder(), new CallHandler(service, threads, unauthenticated));
                     }
                 }).bind(address.socket()).awaitUninterruptibly();
         if (!bound.isSuccess()) {
-            end();
+            stopThreads();
             throw new IOException("this node cannot listen at " + address + " for cluster traffic (" + bound.cause()
                     .getMessage() + "); set cluster.address to an address of this machine with a free port",
                     bound.cause());
@@ -67,12 +67,12 @@ public final class NodeServer implements AutoCloseable {
             return;
         }
         listening.close().awaitUninterruptibly();
-        connections.close().awaitUninterruptibly(CLOSING.toMillis());
-        end();
+        connections.close().awaitUninterruptibly(SHUTDOWN_TIMEOUT.toMillis());
+        stopThreads();
     }
 
-    private void end() {
+    private void stopThreads() {
         threads.shutdownNow();
-        loops.shutdownGracefully(0, CLOSING.toMillis(), TimeUnit.MILLISECONDS).awaitUninterruptibly();
+        loops.shutdownGracefully(0, SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).awaitUninterruptibly();
     }
 }

@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 /** A chunked body of a request or response, written by one thread. The event loop sends one part while that thread prepares the next. */
 public final class OutboundBody extends OutputStream {
     /** A body part has the size of one chunk block. */
-    private static final int PART = 256 << 10;
+    private static final int PART_BYTES = 256 << 10;
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Channel channel;
     /** A permit for each byte that may wait for the socket. */
-    private final Semaphore window = new Semaphore(PART);
+    private final Semaphore window = new Semaphore(PART_BYTES);
     private volatile @Nullable Throwable failure;
     private boolean isEnded;
 
@@ -35,7 +35,7 @@ public final class OutboundBody extends OutputStream {
     /** Sends a copy of the remaining bytes. */
     public void write(ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) {
-            int length = Math.min(PART, bytes.remaining());
+            int length = Math.min(PART_BYTES, bytes.remaining());
             reserve(length);
             send(channel.alloc().directBuffer(length, length).writeBytes(bytes.slice(bytes.position(), length)));
             bytes.position(bytes.position() + length);
@@ -50,9 +50,9 @@ public final class OutboundBody extends OutputStream {
 
     /** Sends what the source puts into a buffer of up to {@code most} bytes, without a copy, and returns how many it put. */
     public <E extends Exception> int write(int most, Source<E> source) throws E, IOException {
-        ByteBuf part = channel.alloc().directBuffer(Math.min(PART, most));
+        ByteBuf part = channel.alloc().directBuffer(Math.min(PART_BYTES, most));
         try {
-            ByteBuffer target = part.nioBuffer(0, Math.min(PART, most));
+            ByteBuffer target = part.nioBuffer(0, Math.min(PART_BYTES, most));
             source.fill(target);
             reserve(target.position());
             send(part.writerIndex(target.position()).retain());

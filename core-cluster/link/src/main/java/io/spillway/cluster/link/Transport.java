@@ -31,22 +31,22 @@ import org.slf4j.LoggerFactory;
 /** What both ends of the link share: epoll and BoringSSL where their libraries load, otherwise NIO and the JDK's TLS. */
 final class Transport {
     /** The maximum size of a socket read, and of a body's unread backlog. It is lower with a small heap. */
-    static final int WINDOW = Runtime.getRuntime().maxMemory() < 256 << 20 ? 32 << 10 : 256 << 10;
+    static final int WINDOW_BYTES = Runtime.getRuntime().maxMemory() < 256 << 20 ? 32 << 10 : 256 << 10;
 
     /** An event loop encrypts about 10 Gbit/s. */
-    private static final int LOOPS = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 16);
-    private static final int PAGE = 8192;
+    private static final int EVENT_LOOP_COUNT = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, 16);
+    private static final int PAGE_BYTES = 8192;
     /** 8 KiB << 8 = 2 MiB: what the allocator takes from the system at a time. */
     private static final int CHUNK_ORDER = 8;
     /** Small buffers of each size that an event loop keeps for itself. */
-    private static final int CACHED = 8;
-    private static final int SMALLEST_READ = 8 << 10;
+    private static final int CACHED_BUFFERS_PER_SIZE = 8;
+    private static final int MIN_READ_BYTES = 8 << 10;
     /** A chunk's checksums and description travel in a trailer. */
-    private static final int MAX_HEADERS = 16 << 10;
+    private static final int MAX_HEADER_BYTES = 16 << 10;
     /** How long a caller may take to finish sending and read its response. A node closes its side at once. */
     private static final int LINGER_SECONDS = 30;
-    private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true, 1, LOOPS, PAGE, CHUNK_ORDER,
-            CACHED, 0, false);
+    private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true, 1, EVENT_LOOP_COUNT, PAGE_BYTES, CHUNK_ORDER,
+            CACHED_BUFFERS_PER_SIZE, 0, false);
 
     static {
         if (!OpenSsl.isAvailable()) {
@@ -58,8 +58,8 @@ final class Transport {
 
     private Transport() {}
 
-    static EventLoopGroup loops(String name) {
-        return new MultiThreadIoEventLoopGroup(LOOPS, new DefaultThreadFactory(name, true),
+    static EventLoopGroup newEventLoops(String name) {
+        return new MultiThreadIoEventLoopGroup(EVENT_LOOP_COUNT, new DefaultThreadFactory(name, true),
                 Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
     }
 
@@ -78,9 +78,9 @@ final class Transport {
     }
 
     /** Prepares a new channel, which reads only on demand. */
-    static SslHandler secure(Channel channel, SslContext tls) {
+    static SslHandler addTlsHandler(Channel channel, SslContext tls) {
         channel.config().setAutoRead(false).setAllocator(BUFFERS)
-                .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(SMALLEST_READ, SMALLEST_READ, WINDOW))
+                .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, WINDOW_BYTES))
                 .setOption(ChannelOption.TCP_NODELAY, true);
         SslHandler handler = tls.newHandler(BUFFERS);
         // Encrypts each buffer as it is. Joining a block with its HTTP framing would copy it, twice if the buffer has to grow.
@@ -111,7 +111,7 @@ final class Transport {
         channel.read();
     }
 
-    static HttpDecoderConfig decoding() {
-        return new HttpDecoderConfig().setMaxHeaderSize(MAX_HEADERS).setMaxChunkSize(2 * WINDOW);
+    static HttpDecoderConfig decoderConfig() {
+        return new HttpDecoderConfig().setMaxHeaderSize(MAX_HEADER_BYTES).setMaxChunkSize(2 * WINDOW_BYTES);
     }
 }

@@ -31,7 +31,7 @@ class IncomingCallTest {
         assertThat(call.body().readNBytes(1024)).hasSize(1024);
 
         if (isRefused) {
-            call.refuse(RefusedCall.BAD, "too long");
+            call.refuse(RefusedCall.BAD_REQUEST, "too long");
         } else {
             call.end();
         }
@@ -47,7 +47,7 @@ class IncomingCallTest {
         IncomingCall call = new IncomingCall(channel.pipeline().firstContext(),
                 new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.PUT, "/chunks"), Optional.empty());
         for (int minute = 0; minute < 3 && channel.isOpen(); minute++) {
-            while (call.hasRoom()) {
+            while (call.canAcceptMore()) {
                 call.offer(new DefaultHttpContent(Unpooled.wrappedBuffer(new byte[1])));
             }
             if (isTaken) {

@@ -63,8 +63,8 @@ class NodeLinkTest {
 
     @BeforeAll
     static void listen() throws IOException {
-        first = NodeCertificates.found(folder.resolve("first.p12"), CLUSTER, FIRST, "127.0.0.1");
-        second = NodeCertificates.accept(folder.resolve("second.p12"), first.forNode(SECOND, "127.0.0.1"));
+        first = NodeCertificates.createForNewCluster(folder.resolve("first.p12"), CLUSTER, FIRST, "127.0.0.1");
+        second = NodeCertificates.install(folder.resolve("second.p12"), first.issueFor(SECOND, "127.0.0.1"));
         address = freeAddress();
         server = new NodeServer(address, first, NodeLinkTest::serve);
     }
@@ -80,7 +80,7 @@ class NodeLinkTest {
 
     private static void serve(NodeCall call) throws IOException {
         switch (call.path()) {
-            case "/who" -> call.answer(200, call.caller().map(NodeId::toString).orElse("nobody")
+            case "/who" -> call.respond(200, call.caller().map(NodeId::toString).orElse("nobody")
                     .getBytes(StandardCharsets.UTF_8));
             case "/no" -> throw new RefusedCall(RefusedCall.CONFLICT, "not now");
             case "/full" -> {
@@ -88,13 +88,13 @@ class NodeLinkTest {
                 throw new RefusedCall(RefusedCall.CONFLICT, "the disk is full");
             }
             case "/broken" -> {
-                OutputStream out = call.answer();
+                OutputStream out = call.respond();
                 out.write(new byte[100_000]);
                 throw new IOException("the disk has failed");
             }
             case "/many" -> {
                 byte[] part = new byte[100_000];
-                OutputStream out = call.answer();
+                OutputStream out = call.respond();
                 for (int i = 0; i < 100; i++) {
                     out.write(part);
                 }
@@ -109,7 +109,7 @@ class NodeLinkTest {
                     }
                 }
                 if (!call.trailer("sum").equals(Optional.of(Long.toHexString(sum.getValue())))) {
-                    throw new RefusedCall(RefusedCall.BAD, "other bytes came");
+                    throw new RefusedCall(RefusedCall.BAD_REQUEST, "other bytes came");
                 }
             }
             default -> throw new RefusedCall(RefusedCall.NOT_FOUND, "there is no " + call.path());
@@ -121,8 +121,8 @@ class NodeLinkTest {
     void aSlowHandshakeIsAwaited() throws IOException {
         EmbeddedChannel channel = new EmbeddedChannel();
         channel.freezeTime();
-        SslHandler tls = Transport.secure(channel, Transport.tls(SslContextBuilder.forServer(first.keyManager())));
-        channel.pipeline().addLast(new CallHandler(NodeLinkTest::serve, Runnable::run, new CallHandler.Strangers()))
+        SslHandler tls = Transport.addTlsHandler(channel, Transport.tls(SslContextBuilder.forServer(first.keyManager())));
+        channel.pipeline().addLast(new CallHandler(NodeLinkTest::serve, Runnable::run, new CallHandler.UnauthenticatedConnections()))
                 .fireChannelActive();
 
         channel.advanceTimeBy(59, TimeUnit.SECONDS);
@@ -141,11 +141,11 @@ class NodeLinkTest {
         try (NodeServer _ = new NodeServer(at, first, call -> {
             if (call.path().equals("/no")) {
                 refusing.complete(Thread.currentThread());
-                call.answer(RefusedCall.CONFLICT, new byte[0]);
+                call.respond(RefusedCall.CONFLICT, new byte[0]);
                 nextCallBegan.acquireUninterruptibly();
             } else {
                 // The refused call ends, and closes its connection, in the middle of this response.
-                try (OutputStream out = call.answer()) {
+                try (OutputStream out = call.respond()) {
                     out.write(1);
                     nextCallBegan.release();
                     refusing.join().join();
@@ -258,7 +258,7 @@ class NodeLinkTest {
     void ofThoseWithoutACertificateOnlyTheLatestMayStay() throws IOException {
         List<Socket> strangers = new ArrayList<>();
         try {
-            for (int i = 0; i < CallHandler.Strangers.MOST + 50; i++) {
+            for (int i = 0; i < CallHandler.UnauthenticatedConnections.MAX_CONNECTIONS + 50; i++) {
                 // Some say nothing at all, and some begin as a node does that joins.
                 strangers.add(i % 32 != 0
                         ? new Socket(address.host(), address.port())
@@ -268,7 +268,7 @@ class NodeLinkTest {
             strangers.get(1).setSoTimeout(30_000);
             assertThat(strangers.get(1).getInputStream().readAllBytes()).as("closed, after a TLS alert at most")
                     .hasSizeLessThan(32);
-            try (NodeClient joining = NodeClient.unknown(address, first.fingerprint())) {
+            try (NodeClient joining = NodeClient.forJoining(address, first.fingerprint())) {
                 assertThat(joining.call("GET", "/who", new byte[0], PATIENCE)).asString().isEqualTo("nobody");
             }
             try (NodeClient client = new NodeClient(address, FIRST, second)) {
@@ -304,7 +304,7 @@ class NodeLinkTest {
             assertThatThrownBy(() -> client.call("GET", "/who", new byte[0], PATIENCE))
                     .hasMessageContaining("is not node " + SECOND);
         }
-        NodeCertificates other = NodeCertificates.found(folder.resolve("other.p12"), CLUSTER, FIRST, "127.0.0.1");
+        NodeCertificates other = NodeCertificates.createForNewCluster(folder.resolve("other.p12"), CLUSTER, FIRST, "127.0.0.1");
         try (NodeClient client = new NodeClient(address, FIRST, other)) {
             assertThatThrownBy(() -> client.call("GET", "/who", new byte[0], PATIENCE))
                     .hasMessageContaining("cannot be reached");
@@ -360,8 +360,8 @@ class NodeLinkTest {
 
     @Test
     void aCertificateIsRenewedWithoutARestart() throws IOException {
-        NodeCertificates own = NodeCertificates.accept(folder.resolve("own.p12"),
-                first.forNode(SECOND, "127.0.0.1"));
+        NodeCertificates own = NodeCertificates.install(folder.resolve("own.p12"),
+                first.issueFor(SECOND, "127.0.0.1"));
         assertThat(own.renewIfDue(Instant.now(), SECOND, "127.0.0.1")).isFalse();
         NodeAddress ownAddress = freeAddress();
         try (NodeClient client = new NodeClient(address, FIRST, own);
@@ -391,8 +391,8 @@ class NodeLinkTest {
         keytool(store, "-alias node -signer authority -dname CN=" + FIRST
                 + " -ext eku=serverAuth,clientAuth -ext san=ip:127.0.0.1");
         NodeCertificates old = NodeCertificates.open(store);
-        NodeCertificates issued = NodeCertificates.accept(folder.resolve("issued.p12"),
-                old.forNode(SECOND, "127.0.0.1"));
+        NodeCertificates issued = NodeCertificates.install(folder.resolve("issued.p12"),
+                old.issueFor(SECOND, "127.0.0.1"));
         NodeAddress at = freeAddress();
         try (NodeServer _ = new NodeServer(at, old, NodeLinkTest::serve);
                 NodeClient client = new NodeClient(at, FIRST, issued)) {
@@ -426,7 +426,7 @@ class NodeLinkTest {
 
     @Test
     void aWrongFingerprintIsExplained() {
-        try (NodeClient joining = NodeClient.unknown(address, new byte[16])) {
+        try (NodeClient joining = NodeClient.forJoining(address, new byte[16])) {
             assertThatThrownBy(() -> joining.call("GET", "/who", new byte[0], PATIENCE))
                     .hasMessageContaining("another cluster than the invitation");
         }
@@ -434,7 +434,7 @@ class NodeLinkTest {
 
     @Test
     void aCertificateOfAnotherClusterIsRejectedByTheServer() throws IOException {
-        NodeCertificates foreign = NodeCertificates.found(folder.resolve("foreign.p12"), CLUSTER, SECOND, "127.0.0.1");
+        NodeCertificates foreign = NodeCertificates.createForNewCluster(folder.resolve("foreign.p12"), CLUSTER, SECOND, "127.0.0.1");
         try (Socket socket = jdkTls(foreign.keyManager()).getSocketFactory().createSocket(address.host(),
                 address.port())) {
             assertThatThrownBy(() -> {
@@ -463,8 +463,8 @@ class NodeLinkTest {
     @Test
     void hangingUpEndsARunningCall() throws IOException {
         try (NodeClient client = new NodeClient(address, FIRST, second);
-                NodeClient.Answer answer = client.open("GET", "/many", new byte[0], PATIENCE)) {
-            client.hangUp();
+                NodeClient.StreamedResponse answer = client.open("GET", "/many", new byte[0], PATIENCE)) {
+            client.abortCalls();
             assertThatThrownBy(answer.body()::readAllBytes).hasMessageContaining("closed the connection");
         }
     }

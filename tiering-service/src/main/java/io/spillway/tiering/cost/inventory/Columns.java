@@ -44,31 +44,31 @@ record Columns(int bucket, int folder, int key, int size, long unit, int modifie
             "attributes");
 
     private static final Pattern EXTENSION = Pattern.compile("\\.\\p{Alpha}\\w{0,4}$");
-    private static final Pattern NOISE = Pattern.compile("[^\\p{L}\\p{N}]");
+    private static final Pattern NON_ALPHANUMERIC = Pattern.compile("[^\\p{L}\\p{N}]");
     private static final Pattern IS_FOLDER = Pattern.compile("(?i)true|d|folder|dir|.*\\bdirectory\\b.*|d[-a-z]{4,9}");
 
-    static Columns named(List<String> written) {
-        List<String> names = written.stream().map(Columns::plain).toList();
-        int size = place(names, SIZE);
+    static Columns fromHeader(List<String> written) {
+        List<String> names = written.stream().map(Columns::normalizeName).toList();
+        int size = indexOfFirst(names, SIZE);
         long unit = 1;
         for (int at = 0; at < names.size() && size < 0; at++) {
             OptionalLong named = unitIn(names.get(at));
             size = named.isPresent() ? at : -1;
             unit = named.orElse(1);
         }
-        int path = place(names, PATH);
+        int path = indexOfFirst(names, PATH);
         List<String> times = names.stream().map(name -> name.endsWith("utc") && !MODIFIED.contains(name)
                 ? name.substring(0, name.length() - 3)
                 : name).toList();
-        int modified = place(times,
+        int modified = indexOfFirst(times,
                 Stream.of(MODIFIED, times.stream().filter(LIKE_MODIFIED.asMatchPredicate()).toList(),
                         OTHER_TIME).flatMap(List::stream).toList());
         int mtime = names.indexOf("mtime");
-        return new Columns(names.indexOf("bucket"), path < 0 ? place(names, FOLDER) : -1,
-                path < 0 ? place(names, NAME) : path, size, unit, modified, mtime == modified ? -1 : mtime,
-                names.indexOf("islatest"), names.indexOf("isdeletemarker"), names.indexOf("tags"), place(names, TYPE),
-                path >= 0 && names.get(path).contains("path") ? place(names, NAME) : -1,
-                size >= 0 && unit == 1 && !names.get(size).contains("byte") ? place(names, UNIT) : -1);
+        return new Columns(names.indexOf("bucket"), path < 0 ? indexOfFirst(names, FOLDER) : -1,
+                path < 0 ? indexOfFirst(names, NAME) : path, size, unit, modified, mtime == modified ? -1 : mtime,
+                names.indexOf("islatest"), names.indexOf("isdeletemarker"), names.indexOf("tags"), indexOfFirst(names, TYPE),
+                path >= 0 && names.get(path).contains("path") ? indexOfFirst(names, NAME) : -1,
+                size >= 0 && unit == 1 && !names.get(size).contains("byte") ? indexOfFirst(names, UNIT) : -1);
     }
 
     /** Takes the path for the folder if it lacks the file's name in most of the rows. */
@@ -88,8 +88,8 @@ record Columns(int bucket, int folder, int key, int size, long unit, int modifie
 
     /** Names the columns whose meaning was assumed. */
     void noteAssumptions(List<String> names, Consumer<String> notes) {
-        if (OTHER_TIME.stream().anyMatch(plain(cell(names, modified))::startsWith)
-                && !plain(cell(names, modified)).contains("modif")) {
+        if (OTHER_TIME.stream().anyMatch(normalizeName(cell(names, modified))::startsWith)
+                && !normalizeName(cell(names, modified)).contains("modif")) {
             notes.accept(
                     PrintableWriter.line("ages count from the inventory's column \"" + cell(names, modified).strip()
                             + "\"; if another column holds the modification time, rename that to modified"));
@@ -108,7 +108,7 @@ record Columns(int bucket, int folder, int key, int size, long unit, int modifie
         if (named.isEmpty() || !written.matches(".*\\d\\s*")) {
             return written;
         }
-        if (Sizes.unit(named).isEmpty()) {
+        if (SizeParser.unit(named).isEmpty()) {
             notes.accept(
                     "the inventory's unit column has values that are no unit such as MB or GiB; those sizes count as bytes");
             return written;
@@ -128,18 +128,18 @@ record Columns(int bucket, int folder, int key, int size, long unit, int modifie
         return Optional.empty();
     }
 
-    private static String plain(String name) {
-        return NOISE.matcher(Normalizer.normalize(name, Normalizer.Form.NFKC)).replaceAll("").toLowerCase(Locale.ROOT);
+    private static String normalizeName(String name) {
+        return NON_ALPHANUMERIC.matcher(Normalizer.normalize(name, Normalizer.Form.NFKC)).replaceAll("").toLowerCase(Locale.ROOT);
     }
 
-    private static int place(List<String> names, List<String> wanted) {
+    private static int indexOfFirst(List<String> names, List<String> wanted) {
         return wanted.stream().filter(names::contains).map(names::indexOf).findFirst().orElse(-1);
     }
 
     /** Returns the unit, in bytes, of a column name such as {@code Size (MB)} or {@code size_in_bytes}. */
     private static OptionalLong unitIn(String name) {
         return SIZE.stream().filter(name::startsWith)
-                .map(size -> Sizes.unit(name.substring(size.length()).replaceFirst("^in", "")))
+                .map(size -> SizeParser.unit(name.substring(size.length()).replaceFirst("^in", "")))
                 .filter(OptionalLong::isPresent).findFirst().orElseGet(OptionalLong::empty);
     }
 
@@ -150,11 +150,11 @@ record Columns(int bucket, int folder, int key, int size, long unit, int modifie
     }
 
     /** The last column that every row needs. */
-    int last() {
+    int lastRequiredIndex() {
         return Math.max(key, Math.max(size, modified));
     }
 
-    boolean isOlder(List<String> row) {
+    boolean isNoncurrent(List<String> row) {
         return cell(row, latest).strip().equalsIgnoreCase("false")
                 || cell(row, marker).strip().equalsIgnoreCase("true");
     }

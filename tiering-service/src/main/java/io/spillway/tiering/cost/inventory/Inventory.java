@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 public final class Inventory {
 
     /** This many characters are sampled to detect the format. */
-    private static final int SAMPLE = 256 << 10;
+    private static final int SAMPLE_CHARS = 256 << 10;
     private static final String GZIP = "1f8b";
-    private static final Map<String, String> NO_TEXT = Map.of("504b0304", "a spreadsheet or a zip file", "d0cf11e0",
+    private static final Map<String, String> BINARY_SIGNATURES = Map.of("504b0304", "a spreadsheet or a zip file", "d0cf11e0",
             "a spreadsheet", "50415231", "a Parquet file", "28b52ffd", "packed by zstd", "fd377a58", "packed by xz");
     /** Matches the start of JSON, but not the bracketed time that starts a line of {@code mc ls}. */
     private static final Pattern JSON = Pattern.compile("\\s*(?:// .*\\s+){0,20}(\\{|\\[\\s*([\\[\\]{\"]|$))");
@@ -85,9 +85,9 @@ public final class Inventory {
      * @param files whether times may be file times, which an upload does not preserve
      * @param uploads whether some objects have only an upload time
      */
-    public record Left(long unread, List<String> reasons, long older, List<String> notes, boolean files,
+    public record ReadSummary(long unread, List<String> reasons, long older, List<String> notes, boolean files,
             boolean uploads) {
-        public Left {
+        public ReadSummary {
             reasons = List.copyOf(reasons);
             notes = List.copyOf(notes);
         }
@@ -103,10 +103,10 @@ public final class Inventory {
     }
 
     /** Gives every object of the file to the consumer; rows with an ambiguous date may come last. */
-    public static Left read(Path file, Hints hints, Consumer<Item> items) throws InventoryException {
+    public static ReadSummary read(Path file, Hints hints, Consumer<Item> items) throws InventoryException {
         Rows rows = new Rows(hints, LocalDate.now(ZoneOffset.UTC), items);
         try {
-            new Inventory(hints, rows).file(file);
+            new Inventory(hints, rows).readFile(file);
             return rows.finish(file);
         } catch (NoSuchFileException e) {
             throw new InventoryException("there is no inventory " + e.getFile());
@@ -115,28 +115,28 @@ public final class Inventory {
         }
     }
 
-    private void file(Path file) throws IOException, InventoryException {
+    private void readFile(Path file) throws IOException, InventoryException {
         try (BufferedReader text = open(file)) {
             String sample = sample(text);
             if (sample.isBlank()) {
                 throw new InventoryException("the inventory " + file + " is empty");
             }
             if (!JSON.matcher(sample).lookingAt()) {
-                lines(file, text, sample);
+                readText(file, text, sample);
                 return;
             }
             Optional<Manifest> manifest = JsonListing.read(file, text, rows);
             if (manifest.isPresent()) {
-                parts(file, manifest.get());
+                readManifestFiles(file, manifest.get());
             }
         }
     }
 
-    private void lines(Path file, BufferedReader text, String sample) throws IOException, InventoryException {
+    private void readText(Path file, BufferedReader text, String sample) throws IOException, InventoryException {
         char end = sample.indexOf(0) >= 0 ? 0 : sample.indexOf('\n') < 0 ? '\r' : '\n';
         List<String> all = end == 0 ? List.of(sample.split("\0", -1)) : sample.lines().toList();
-        List<String> lines = sample.length() < SAMPLE ? all : all.subList(0, all.size() - 1);
-        Optional<Table> table = Table.headed(lines).or(() -> Table.ofS3(lines));
+        List<String> lines = sample.length() < SAMPLE_CHARS ? all : all.subList(0, all.size() - 1);
+        Optional<Table> table = Table.detectByHeader(lines).or(() -> Table.ofS3(lines));
         if (table.isPresent()) {
             requireColumns(file, table.get().columns(), table.get().header());
             table.get().read(file, text, rows);
@@ -167,14 +167,14 @@ public final class Inventory {
                 + " LastModifiedDate; select them in the bucket's inventory configuration, and use its next report");
     }
 
-    private void parts(Path file, Manifest manifest) throws IOException, InventoryException {
-        Columns columns = Columns.named(manifest.columns());
+    private void readManifestFiles(Path file, Manifest manifest) throws IOException, InventoryException {
+        Columns columns = Columns.fromHeader(manifest.columns());
         if (columns.size() < 0 || columns.modified() < 0) {
             throw lacksOptionalFields(file);
         }
         requireColumns(file, columns, manifest.columns());
         for (String key : manifest.files()) {
-            Path part = beside(file, key);
+            Path part = locateDataFile(file, key);
             try (BufferedReader text = open(part)) {
                 Table.ofS3(columns).read(part, text, rows);
             }
@@ -182,8 +182,8 @@ public final class Inventory {
     }
 
     private static String sample(BufferedReader text) throws IOException {
-        text.mark(SAMPLE + 1);
-        CharBuffer sample = CharBuffer.allocate(SAMPLE);
+        text.mark(SAMPLE_CHARS + 1);
+        CharBuffer sample = CharBuffer.allocate(SAMPLE_CHARS);
         int read = 0;
         while (sample.hasRemaining() && read >= 0) {
             read = text.read(sample);
@@ -198,12 +198,12 @@ public final class Inventory {
             if (magic(in).startsWith(GZIP)) {
                 in = new BufferedInputStream(new GZIPInputStream(in, 1 << 16), 1 << 16);
             }
-            String kind = NO_TEXT.get(magic(in));
+            String kind = BINARY_SIGNATURES.get(magic(in));
             if (kind != null) {
                 throw new InventoryException(
                         "the inventory " + file + " is " + kind + "; save it as CSV, plain or packed by gzip");
             }
-            Optional<Charset> charset = TextFile.unicode(in).or(hints::encoding);
+            Optional<Charset> charset = TextFile.detectEncoding(in).or(hints::encoding);
             return new BufferedReader(charset.isPresent()
                     ? new InputStreamReader(in, charset.get())
                     : new FallbackReader(in, () -> rows.note("the inventory is not UTF-8, and was read as Windows-1252;"
@@ -223,7 +223,7 @@ public final class Inventory {
     }
 
     /** People copy the files beside the manifest, or all folders as they are in the bucket. */
-    private static Path beside(Path manifest, String key) throws InventoryException {
+    private static Path locateDataFile(Path manifest, String key) throws InventoryException {
         Path folder = manifest.toAbsolutePath().getParent();
         // S3 puts the files two folders above the manifest's own; a manifest from others may name no file elsewhere.
         int height = 0;

@@ -26,10 +26,10 @@ import io.spillway.tiering.cost.inventory.Rows.Source;
 final class JsonListing {
 
     /** No listing has its objects deeper than this. */
-    private static final int DEEPEST = 4;
+    private static final int MAX_DEPTH = 4;
     /** Fields that are kept of one object; listings have a dozen. */
-    private static final int MOST_FIELDS = 200;
-    private static final int MOST_FOLDERS = 10_000;
+    private static final int MAX_FIELDS = 200;
+    private static final int MAX_FOLDERS = 10_000;
     private static final Set<String> NEXT_PAGE = Set.of("NextToken", "NextContinuationToken", "NextMarker",
             "NextKeyMarker");
 
@@ -43,7 +43,7 @@ final class JsonListing {
     private String schema = "";
     /** Objects of one listing have the same fields, so those of the last one are looked up once. */
     private List<String> names = List.of();
-    private Columns columns = Columns.named(List.of());
+    private Columns columns = Columns.fromHeader(List.of());
     private Columns noted = columns;
 
     /** The files that make up an S3 Inventory, and their columns. */
@@ -61,9 +61,9 @@ final class JsonListing {
                 .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build().createParser(text)) {
             JsonListing listing = new JsonListing(file, json, rows);
             while (json.nextToken() != null) {
-                listing.value("", 0);
+                listing.readValue("", 0);
             }
-            listing.leaveUnlistedFolders();
+            listing.reportUnlistedFolders();
             if (listing.schema.isEmpty() != listing.files.isEmpty()) {
                 throw new InventoryException(
                         file + " is not an S3 inventory manifest: it names no fileSchema or no files");
@@ -79,26 +79,26 @@ final class JsonListing {
     }
 
     /** @param within the name of the array that the value stands in */
-    private void value(String within, int depth) throws IOException, InventoryException {
-        if (depth > DEEPEST) {
+    private void readValue(String within, int depth) throws IOException, InventoryException {
+        if (depth > MAX_DEPTH) {
             json.skipChildren();
         } else if (json.currentToken() == JsonToken.START_OBJECT) {
-            object(within, depth);
+            readObject(within, depth);
         } else if (json.currentToken() == JsonToken.START_ARRAY) {
-            array(within, depth);
+            readArray(within, depth);
         }
     }
 
-    private void array(String name, int depth) throws IOException, InventoryException {
+    private void readArray(String name, int depth) throws IOException, InventoryException {
         long line = json.currentLocation().getLineNr();
         List<String> scalars = new ArrayList<>();
         int number = -1;
         while (json.nextToken() != JsonToken.END_ARRAY) {
             if (!json.currentToken().isScalarValue()) {
-                value(name, depth + 1);
+                readValue(name, depth + 1);
             } else if (depth == 0) {
-                rows.leave(file, json.currentLocation().getLineNr(), "it describes no object");
-            } else if (scalars.size() < MOST_FIELDS) {
+                rows.skipRow(file, json.currentLocation().getLineNr(), "it describes no object");
+            } else if (scalars.size() < MAX_FIELDS) {
                 number = json.currentToken().isNumeric() ? scalars.size() : number;
                 scalars.add(json.getText());
             }
@@ -108,7 +108,7 @@ final class JsonListing {
         }
         // --query 'Contents[].[Key,Size,LastModified]', in any order.
         if (scalars.size() != 3 || number < 0) {
-            rows.leave(file, line, "it is not a list of a key, a size and a time");
+            rows.skipRow(file, line, "it is not a list of a key, a size and a time");
             return;
         }
         String size = scalars.remove(number);
@@ -116,7 +116,7 @@ final class JsonListing {
         rows.add(new Row(new Source(file, false, 1), line, scalars.getFirst(), size, time));
     }
 
-    private void object(String within, int depth) throws IOException, InventoryException {
+    private void readObject(String within, int depth) throws IOException, InventoryException {
         long line = json.currentLocation().getLineNr();
         List<String> fields = new ArrayList<>();
         List<String> row = new ArrayList<>();
@@ -124,45 +124,45 @@ final class JsonListing {
         while (json.nextToken() != JsonToken.END_OBJECT) {
             String name = json.currentName();
             JsonToken token = json.nextToken();
-            if (token.isScalarValue() && token != JsonToken.VALUE_NULL && fields.size() < MOST_FIELDS) {
+            if (token.isScalarValue() && token != JsonToken.VALUE_NULL && fields.size() < MAX_FIELDS) {
                 fields.add(name);
                 row.add(json.getText());
             } else if (depth == 0
                     && (token == JsonToken.START_ARRAY || token == JsonToken.START_OBJECT && fields.isEmpty())) {
                 envelope = true;
-                nested(name);
+                readNested(name);
             } else {
                 json.skipChildren();
             }
         }
         if (!fields.equals(names)) {
             names = fields;
-            columns = Columns.named(fields);
+            columns = Columns.fromHeader(fields);
         }
         if (depth == 0 && (envelope || columns.key() < 0) && !columns.missing().isEmpty()) {
-            envelope(line, row);
+            readEnvelope(line, row);
         } else {
-            entry(within, line, row);
+            readEntry(within, line, row);
         }
     }
 
     /** Arrays hold the objects, directly or in one more wrapper. */
-    private void nested(String name) throws IOException, InventoryException {
+    private void readNested(String name) throws IOException, InventoryException {
         if (json.currentToken() == JsonToken.START_ARRAY) {
-            array(name, 1);
+            readArray(name, 1);
             return;
         }
         while (json.nextToken() != JsonToken.END_OBJECT) {
             String inner = json.currentName();
             if (json.nextToken() == JsonToken.START_ARRAY) {
-                array(inner, 2);
+                readArray(inner, 2);
             } else {
                 json.skipChildren();
             }
         }
     }
 
-    private void envelope(long line, List<String> row) throws InventoryException {
+    private void readEnvelope(long line, List<String> row) throws InventoryException {
         String format = Columns.cell(row, names.indexOf("fileFormat"));
         if (!format.isEmpty() && !format.equals("CSV")) {
             throw new InventoryException(
@@ -171,23 +171,23 @@ final class JsonListing {
         schema = Columns.cell(row, names.indexOf("fileSchema"));
         if (names.stream().anyMatch(NEXT_PAGE::contains)
                 || Columns.cell(row, names.indexOf("IsTruncated")).equals("true")) {
-            rows.leave(file, line, "the listing is one page of several; list without --max-items and --no-paginate");
+            rows.skipRow(file, line, "the listing is one page of several; list without --max-items and --no-paginate");
         } else if (Columns.cell(row, names.indexOf("status")).equals("error")) {
-            rows.leave(file, line, "the command that made the listing reported an error");
+            rows.skipRow(file, line, "the command that made the listing reported an error");
         }
     }
 
     /** rclone lists empty folders when it recurses; mc, whose folders end with a slash, lists none then. */
-    private void leaveUnlistedFolders() {
+    private void reportUnlistedFolders() {
         folders.forEach((folder, line) -> {
             if (!recursive || folder.endsWith("/")) {
-                rows.leave(file, line, "it is a folder whose objects are not listed; list with --recursive"
+                rows.skipRow(file, line, "it is a folder whose objects are not listed; list with --recursive"
                         + (folder.endsWith("/") ? "" : " --files-only"));
             }
         });
     }
 
-    private void entry(String within, long line, List<String> row) throws InventoryException {
+    private void readEntry(String within, long line, List<String> row) throws InventoryException {
         Columns fitted = columns.fittedTo(List.of(row));
         String key = fitted.keyOf(row);
         for (int slash = key.indexOf('/'); slash >= 0
@@ -198,20 +198,20 @@ final class JsonListing {
         recursive |= key.contains("\\");
         if (columns.isFolder(row)) {
             // A folder with an ETag is a directory marker, which recursive listings have too.
-            if (folders.size() < MOST_FOLDERS && Columns.cell(row, names.indexOf("etag")).isEmpty()) {
+            if (folders.size() < MAX_FOLDERS && Columns.cell(row, names.indexOf("etag")).isEmpty()) {
                 folders.put(key, line);
             }
             return;
         }
         if (within.equals("files") && columns.modified() < 0 && names.contains("key")) {
             files.add(row.get(columns.key()));
-        } else if (within.equals("DeleteMarkers") || names.contains("versionOrdinal") && rows.repeats(key)
-                || columns.isOlder(row)) {
-            rows.older();
+        } else if (within.equals("DeleteMarkers") || names.contains("versionOrdinal") && rows.repeatsPreviousKey(key)
+                || columns.isNoncurrent(row)) {
+            rows.countNoncurrent();
         } else if (within.equals("CommonPrefixes")) {
-            rows.leave(file, line, "it is a folder whose objects are not listed; list without --delimiter");
+            rows.skipRow(file, line, "it is a folder whose objects are not listed; list without --delimiter");
         } else if (!columns.missing().isEmpty()) {
-            rows.leave(file, line, "it has no field for " + String.join(" and ", columns.missing()));
+            rows.skipRow(file, line, "it has no field for " + String.join(" and ", columns.missing()));
         } else {
             if (!fitted.equals(noted)) {
                 noted = fitted;

@@ -40,7 +40,7 @@ record Listing(Pattern line, Keys keys) {
     private static final String KEY = "(?<key>.+)";
 
     /** The forms of known commands come first, and win where another form fits as well. */
-    private static final List<Listing> KNOWN = List.of(
+    private static final List<Listing> KNOWN_FORMATS = List.of(
             // s3cmd ls
             of("(?<time>" + DATE + ") +" + SIZE + " +(?<key>s3://.+)", Keys.PATHS),
             // aws s3 ls
@@ -71,15 +71,15 @@ record Listing(Pattern line, Keys keys) {
     private static final Pattern ESCAPE = Pattern.compile("(?:\\\\[0-3][0-7]{2})+|\\\\(.)");
 
     /** Four times the longest path. */
-    private static final int LONGEST_LINE = 16 << 10;
-    private static final int SAMPLE = 300;
+    private static final int MAX_LINE_LENGTH = 16 << 10;
+    private static final int SAMPLE_LINES = 300;
 
     private static Listing of(String line, Keys keys) {
         return new Listing(Pattern.compile(line, Pattern.DOTALL), keys);
     }
 
     /** What {@code find -printf}, {@code stat} and {@code rclone lsl} print: the three values in some order, perhaps behind {@code %y}. */
-    private static Stream<Listing> printed() {
+    private static Stream<Listing> printfFormats() {
         return Stream.of("\t", ",", ";", "\\|", " +").flatMap(gap -> Stream
                 .of(List.of(KEY, SIZE, TIME), List.of(KEY, TIME, SIZE), List.of(SIZE, TIME, KEY),
                         List.of(TIME, SIZE, KEY),
@@ -90,25 +90,25 @@ record Listing(Pattern line, Keys keys) {
 
     /** The form that most of the first lines have; empty if no form fits half of them. */
     static Optional<Listing> of(Path file, List<String> lines) throws InventoryException {
-        List<String> sample = lines.stream().filter(line -> line.length() <= LONGEST_LINE
-                && !NOT_RECURSIVE.matcher(line).matches()).limit(SAMPLE).toList();
-        Comparator<Listing> byFit = Comparator.comparingLong(form -> form.fits(sample));
-        Listing best = Stream.concat(KNOWN.stream(), printed()).max(byFit).orElseThrow();
-        long fitting = best.fits(sample);
+        List<String> sample = lines.stream().filter(line -> line.length() <= MAX_LINE_LENGTH
+                && !NOT_RECURSIVE.matcher(line).matches()).limit(SAMPLE_LINES).toList();
+        Comparator<Listing> byFit = Comparator.comparingLong(form -> form.countMatches(sample));
+        Listing best = Stream.concat(KNOWN_FORMATS.stream(), printfFormats()).max(byFit).orElseThrow();
+        long fitting = best.countMatches(sample);
         if (fitting == 0 || 2 * fitting < sample.stream().filter(line -> !NO_OBJECT.matcher(line).matches()).count()) {
             if (lines.stream().anyMatch(line -> NOT_RECURSIVE.matcher(line).matches())) {
                 throw new InventoryException("the inventory " + file + " lists folders only; list with --recursive");
             }
             return Optional.empty();
         }
-        if (!KNOWN.contains(best) && !best.hasMoreValues(sample)
-                && printed().filter(form -> form.fits(sample) == fitting)
+        if (!KNOWN_FORMATS.contains(best) && !best.hasMoreValues(sample)
+                && printfFormats().filter(form -> form.countMatches(sample) == fitting)
                         .anyMatch(form -> best.isSwappedIn(form, sample))) {
             throw new InventoryException(
                     "the inventory " + file + " has two numbers in each line, and either could be the"
                             + " size or the time; name the columns in a first line, as in key,size,modified");
         }
-        if (!KNOWN.contains(best) && best.hasMoreValues(sample)) {
+        if (!KNOWN_FORMATS.contains(best) && best.hasMoreValues(sample)) {
             throw new InventoryException(
                     "the inventory " + file + " has more values in each line than a key, a size and a"
                             + " time; name the columns in a first line, as in key,size,modified");
@@ -116,7 +116,7 @@ record Listing(Pattern line, Keys keys) {
         return Optional.of(best);
     }
 
-    private long fits(List<String> sample) {
+    private long countMatches(List<String> sample) {
         return sample.stream().filter(text -> line.matcher(text).matches()).count();
     }
 
@@ -143,33 +143,33 @@ record Listing(Pattern line, Keys keys) {
         for (int count = text.read(buffer); count >= 0; count = text.read(buffer)) {
             for (int at = 0; at < count; at++) {
                 if (buffer[at] == end) {
-                    row(source, ++number, current, rows);
+                    readRow(source, ++number, current, rows);
                     current.setLength(0);
-                } else if (current.length() <= LONGEST_LINE) {
+                } else if (current.length() <= MAX_LINE_LENGTH) {
                     current.append(buffer[at]);
                 }
             }
         }
-        row(source, ++number, current, rows);
+        readRow(source, ++number, current, rows);
     }
 
-    private void row(Source source, long number, StringBuilder read, Rows rows) throws InventoryException {
+    private void readRow(Source source, long number, StringBuilder read, Rows rows) throws InventoryException {
         String text = read.substring(0,
                 read.length() - (!read.isEmpty() && read.charAt(read.length() - 1) == '\r' ? 1 : 0));
         Matcher found = line.matcher(text);
-        if (text.length() >= LONGEST_LINE) {
-            rows.leave(source.file(), number, "it is longer than any path");
+        if (text.length() >= MAX_LINE_LENGTH) {
+            rows.skipRow(source.file(), number, "it is longer than any path");
         } else if (text.endsWith("/") && NOT_RECURSIVE.matcher(text).matches()) {
-            rows.leave(source.file(), number, "it is a folder whose objects are not listed; list with --recursive");
+            rows.skipRow(source.file(), number, "it is a folder whose objects are not listed; list with --recursive");
         } else if (found.matches()) {
             String version = line.namedGroups().containsKey("version") ? found.group("version") : null;
-            if (version != null && (rows.repeats(found.group("key")) || version.equals("DEL"))) {
-                rows.older();
+            if (version != null && (rows.repeatsPreviousKey(found.group("key")) || version.equals("DEL"))) {
+                rows.countNoncurrent();
             } else if (!line.namedGroups().containsKey("type") || found.group("type").equals("f")) {
                 rows.add(new Row(source, number, key(found.group("key")), found.group("size"), found.group("time")));
             }
         } else if (!NO_OBJECT.matcher(text).matches() && !(number == 1 && text.chars().noneMatch(Character::isDigit))) {
-            rows.leave(source.file(), number, "it has no key, size and time as the other lines do");
+            rows.skipRow(source.file(), number, "it has no key, size and time as the other lines do");
         }
     }
 

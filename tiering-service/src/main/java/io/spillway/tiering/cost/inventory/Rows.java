@@ -17,17 +17,17 @@ import io.spillway.tiering.cost.inventory.CellException.Kind;
 import io.spillway.tiering.cost.inventory.Inventory.Hints;
 import io.spillway.tiering.cost.inventory.Inventory.InventoryException;
 import io.spillway.tiering.cost.inventory.Inventory.Item;
-import io.spillway.tiering.cost.inventory.Inventory.Left;
+import io.spillway.tiering.cost.inventory.Inventory.ReadSummary;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the rows of any form of inventory into objects, and keeps count of what it leaves out or has to assume. */
 final class Rows {
 
     /** All skipped rows are counted, but only this many are explained. */
-    private static final int TOLD = 5;
+    private static final int MAX_REASONS = 5;
     /** Ambiguous rows are deferred until another row resolves them. This many take tens of megabytes. */
-    private static final int MOST_WAITING = 100_000;
-    private static final int LONGEST_REASON = 300;
+    private static final int MAX_DEFERRED_ROWS = 100_000;
+    private static final int MAX_REASON_LENGTH = 300;
 
     private static final Pattern ADDRESS = Pattern.compile("(?:s3|gs|b2)://([^/]+)/(.*)", Pattern.DOTALL);
     private static final Pattern ROOT = Pattern.compile("^(?://\\?/)?(?:[A-Za-z]:/|//[^/]+/[^/]+/|/+|(?:\\./)+)");
@@ -35,9 +35,9 @@ final class Rows {
     private final Consumer<Item> items;
     private final String prefix;
     private final Set<String> notes = new LinkedHashSet<>();
-    private final Sizes sizes = new Sizes(notes::add);
-    private final Times times;
-    private final List<Row> waiting = new ArrayList<>();
+    private final SizeParser sizes = new SizeParser(notes::add);
+    private final TimestampParser times;
+    private final List<Row> deferred = new ArrayList<>();
     private final List<String> reasons = new ArrayList<>();
     private long read;
     private long unread;
@@ -70,13 +70,13 @@ final class Rows {
 
     Rows(Hints hints, LocalDate today, Consumer<Item> items) {
         this.items = items;
-        this.times = new Times(hints.dateOrder(), today, notes::add);
+        this.times = new TimestampParser(hints.dateOrder(), today, notes::add);
         this.prefix = hints.prefix().map(root -> ROOT.matcher(root.replace('\\', '/')).replaceFirst(""))
                 .map(root -> root.isEmpty() || root.endsWith("/") ? root : root + "/").orElse("");
     }
 
     void add(Row row) throws InventoryException {
-        add(row, waiting.size() < MOST_WAITING);
+        add(row, deferred.size() < MAX_DEFERRED_ROWS);
     }
 
     private void add(Row row, boolean mayWait) throws InventoryException {
@@ -87,7 +87,7 @@ final class Rows {
                 ? address.group(2)
                 : row.source().paths() ? key(row.key()) : row.key();
         if (row.key().isEmpty()) {
-            leave(row.source().file(), row.line(), "it has no key");
+            skipRow(row.source().file(), row.line(), "it has no key");
             return;
         }
         if (key.isEmpty() || row.source().paths() && key.equals(".")) {
@@ -110,9 +110,9 @@ final class Rows {
             }
         } catch (CellException e) {
             if (e.kind() == Kind.UNREADABLE) {
-                leave(row.source().file(), row.line(), String.valueOf(e.getMessage()));
+                skipRow(row.source().file(), row.line(), String.valueOf(e.getMessage()));
             } else if (e.kind() == Kind.AMBIGUOUS && mayWait) {
-                waiting.add(row);
+                deferred.add(row);
             } else {
                 throw new InventoryException(reason(row.source().file(), row.line(), String.valueOf(e.getMessage())));
             }
@@ -135,27 +135,27 @@ final class Rows {
         return absolute || key.startsWith("./") ? ROOT.matcher(key).replaceFirst("") : key;
     }
 
-    void leave(Path file, long line, String why) {
+    void skipRow(Path file, long line, String why) {
         unread++;
-        if (reasons.size() < TOLD) {
+        if (reasons.size() < MAX_REASONS) {
             reasons.add(reason(file, line, why));
         }
     }
 
     private static String reason(Path file, long line, String why) {
         String reason = PrintableWriter.line(file.getFileName() + ", line " + line + ": " + why);
-        return reason.length() > LONGEST_REASON ? reason.substring(0, LONGEST_REASON) + "..." : reason;
+        return reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) + "..." : reason;
     }
 
     /** Whether the last call had the same key: mc lists the versions of a key together, newest first. */
-    boolean repeats(String key) {
+    boolean repeatsPreviousKey(String key) {
         boolean same = key.equals(lastVersioned);
         lastVersioned = key;
         return same;
     }
 
     /** Counts a version that is not current, or a delete marker. */
-    void older() {
+    void countNoncurrent() {
         older++;
     }
 
@@ -165,8 +165,8 @@ final class Rows {
     }
 
     /** Processes the deferred rows and returns the summary. */
-    Left finish(Path file) throws InventoryException {
-        for (Row row : waiting) {
+    ReadSummary finish(Path file) throws InventoryException {
+        for (Row row : deferred) {
             add(row, false);
         }
         if (read == 0) {
@@ -183,6 +183,6 @@ final class Rows {
                                             : "only %,d of %,d rows".formatted(read - outsidePrefix, read),
                                     firstOutside)));
         }
-        return new Left(unread, reasons, older, List.copyOf(notes), files, uploads);
+        return new ReadSummary(unread, reasons, older, List.copyOf(notes), files, uploads);
     }
 }

@@ -35,27 +35,27 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
 
     private static final String SEPARATORS = ",;\t|";
     /** Up to this many lines of titles, comments and Excel's {@code sep=;} may precede the header. */
-    private static final int MOST_TITLES = 50;
+    private static final int MAX_PREAMBLE_LINES = 50;
     /** S3's inventory files may begin with this many delete markers, which have no size. */
-    private static final int MOST_MARKERS = 1_000;
-    private static final int SAMPLE = 300;
+    private static final int MAX_LEADING_MARKERS = 1_000;
+    private static final int SAMPLE_LINES = 300;
 
     private static final Pattern RULER = Pattern.compile("[\\s:=+`\\x1a-]*");
     private static final Pattern TOTAL = Pattern.compile("(?i)\\W*(grand total|total|totals|sum)\\W*");
 
     /** The table whose header names most of the necessary columns, if any line names two of them. */
-    static Optional<Table> headed(List<String> lines) {
-        return IntStream.range(0, Math.min(lines.size(), MOST_TITLES)).boxed()
+    static Optional<Table> detectByHeader(List<String> lines) {
+        return IntStream.range(0, Math.min(lines.size(), MAX_PREAMBLE_LINES)).boxed()
                 .flatMap(line -> SEPARATORS.chars().mapToObj(separator -> {
                     List<String> names = cells(lines.get(line), (char) separator);
-                    return new Table((char) separator, Columns.named(names), names, line + 1);
+                    return new Table((char) separator, Columns.fromHeader(names), names, line + 1);
                 })).filter(table -> table.columns.missing().size() < 2)
                 .min(Comparator.comparingInt(table -> table.columns.missing().size()))
                 .map(table -> table.fittedTo(lines));
     }
 
     private Table fittedTo(List<String> lines) {
-        return new Table(separator, columns.fittedTo(lines.stream().skip(skipped).limit(SAMPLE)
+        return new Table(separator, columns.fittedTo(lines.stream().skip(skipped).limit(SAMPLE_LINES)
                 .map(line -> cells(line, separator)).filter(this::hasSizeAndTime).toList()), header, skipped);
     }
 
@@ -66,7 +66,7 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
 
     /** A file of an S3 Inventory without its manifest. Every row there begins with the same bucket. */
     static Optional<Table> ofS3(List<String> lines) {
-        List<List<String>> rows = lines.stream().filter(line -> !line.isBlank()).limit(MOST_MARKERS)
+        List<List<String>> rows = lines.stream().filter(line -> !line.isBlank()).limit(MAX_LEADING_MARKERS)
                 .map(line -> cells(line, ',')).filter(row -> !row.isEmpty()).toList();
         return rows.stream().map(List::getFirst).distinct().count() > 1
                 ? Optional.empty()
@@ -102,7 +102,7 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
         try (CsvReader<CsvRecord> records = reader(text, separator)) {
             for (CsvRecord record : records) {
                 List<String> row = record.getFields();
-                row(source, skipped + record.getStartingLineNumber(),
+                readRow(source, skipped + record.getStartingLineNumber(),
                         padded ? row.stream().map(Table::unpadded).toList() : row, rows);
             }
         }
@@ -115,9 +115,9 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
                 : text;
     }
 
-    private void row(Source source, long line, List<String> cells, Rows rows) throws InventoryException {
-        List<String> row = rejoined(cells);
-        if (row.size() <= columns.last() && row.getLast().indexOf('\n') >= 0) {
+    private void readRow(Source source, long line, List<String> cells, Rows rows) throws InventoryException {
+        List<String> row = rejoinSplitKey(cells);
+        if (row.size() <= columns.lastRequiredIndex() && row.getLast().indexOf('\n') >= 0) {
             throw new CsvParseException("the quote in line " + line + " is never closed");
         }
         if (spansRows(cells)) {
@@ -127,11 +127,11 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
         if (isDecoration(row) || columns.isFolder(row)) {
             return;
         }
-        if (row.size() <= columns.last() || isShifted(row)) {
-            rows.leave(source.file(), line, "it has " + Plural.count(row.size(), "column")
-                    + (row.size() > columns.last() ? "; put values that hold the separator in quotes" : ""));
-        } else if (columns.isOlder(row)) {
-            rows.older();
+        if (row.size() <= columns.lastRequiredIndex() || isShifted(row)) {
+            rows.skipRow(source.file(), line, "it has " + Plural.count(row.size(), "column")
+                    + (row.size() > columns.lastRequiredIndex() ? "; put values that hold the separator in quotes" : ""));
+        } else if (columns.isNoncurrent(row)) {
+            rows.countNoncurrent();
         } else {
             try {
                 String key = columns.keyOf(row);
@@ -141,7 +141,7 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
                         row.get(columns.modified()), Columns.cell(row, columns.mtime()),
                         columns.tags() < 0 ? null : tags(Columns.cell(row, columns.tags()))));
             } catch (IllegalArgumentException _) {
-                rows.leave(source.file(), line, "its key or its tags are not written as S3 writes them");
+                rows.skipRow(source.file(), line, "its key or its tags are not written as S3 writes them");
             }
         }
     }
@@ -152,7 +152,7 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
             if (cell.indexOf('\n') >= 0 || cell.indexOf('\r') >= 0) {
                 return String.join(String.valueOf(separator), row).replace("\"", "").lines()
                         .filter(line -> !line.isBlank())
-                        .map(line -> rejoined(cells(line, separator))).filter(this::hasSizeAndTime).count() > 1;
+                        .map(line -> rejoinSplitKey(cells(line, separator))).filter(this::hasSizeAndTime).count() > 1;
             }
         }
         return false;
@@ -168,7 +168,7 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
             return false;
         }
         return row.stream().allMatch(cell -> RULER.matcher(cell).matches())
-                || time.isBlank() && (row.getFirst().startsWith("#") && row.size() <= columns.last()
+                || time.isBlank() && (row.getFirst().startsWith("#") && row.size() <= columns.lastRequiredIndex()
                         || TOTAL.matcher(row.getFirst()).matches())
                 || !header.isEmpty() && time.strip().equals(header.get(columns.modified()).strip());
     }
@@ -178,10 +178,10 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
      * time.
      */
     private boolean isShifted(List<String> row) {
-        return extra(row) > 0 && row.get(columns.modified()).matches("\\s*[0-9]{1,8}([.][0-9]*)?\\s*");
+        return extraCellCount(row) > 0 && row.get(columns.modified()).matches("\\s*[0-9]{1,8}([.][0-9]*)?\\s*");
     }
 
-    private int extra(List<String> row) {
+    private int extraCellCount(List<String> row) {
         int last = row.size();
         while (last > header.size() && row.get(last - 1).isBlank()) {
             last--;
@@ -190,8 +190,8 @@ record Table(char separator, Columns columns, List<String> header, int skipped) 
     }
 
     /** find and shell loops do not quote a name that holds the separator. */
-    private List<String> rejoined(List<String> row) {
-        int extra = extra(row);
+    private List<String> rejoinSplitKey(List<String> row) {
+        int extra = extraCellCount(row);
         if (extra <= 0) {
             return row;
         }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.state.Notation;
 import io.spillway.cluster.api.state.RowCodec;
@@ -21,7 +21,7 @@ import io.spillway.policy.price.Tariff;
 import io.spillway.tiering.TierException;
 
 /** Stores the prices that operators enter. A row holds the day of entry, then a line {@code KEY=VALUE} for each setting. */
-public record EnteredPrices(KeptTexts texts, TargetRecords targets, FormatLevels levels, InstantSource clock) {
+public record EnteredPrices(StateStore stateStore, TargetRecords targets, FormatLevels levels, InstantSource clock) {
     private static final RowCodec<Dated> ROWS = RowLayout.PRICE.of((_, text) -> parse(text),
             row -> Notation.LINES.join(Stream
                     .concat(Stream.of(row.day), row.price.settings().entrySet().stream().map(Object::toString))
@@ -30,16 +30,16 @@ public record EnteredPrices(KeptTexts texts, TargetRecords targets, FormatLevels
     private record Dated(String day, EnteredPrice price) {}
 
     public Optional<EnteredPrice> find(String target) {
-        return ROWS.in(texts).find(target).map(Dated::price);
+        return ROWS.in(stateStore).find(target).map(Dated::price);
     }
 
     Optional<Tariff> tariff(String target, Optional<Tariff> listed) {
-        return ROWS.in(texts).find(target).map(row -> row.price.over(listed, target, row.day));
+        return ROWS.in(stateStore).find(target).map(row -> row.price.toTariff(listed, target, row.day));
     }
 
     /** Returns a value that changes whenever a price does. */
     public String revision() {
-        return texts.all(ROWS.prefix()).toString();
+        return stateStore.list(ROWS.prefix()).toString();
     }
 
     public void requireStorable() throws ObjectStoreException {
@@ -51,14 +51,14 @@ public record EnteredPrices(KeptTexts texts, TargetRecords targets, FormatLevels
         if (targets.find(target).isEmpty()) {
             throw new TierException("there is no target " + target + "; see: spillway target list");
         }
-        ROWS.in(texts).put(target, new Dated(LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).toString(), price));
+        ROWS.in(stateStore).put(target, new Dated(LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC).toString(), price));
     }
 
     /** Deletes a target's entered prices, and returns whether it had any. */
     public boolean delete(String target) throws ObjectStoreException {
-        boolean exists = ROWS.in(texts).contains(target);
+        boolean exists = ROWS.in(stateStore).contains(target);
         if (exists) {
-            ROWS.in(texts).delete(target);
+            ROWS.in(stateStore).delete(target);
         }
         return exists;
     }

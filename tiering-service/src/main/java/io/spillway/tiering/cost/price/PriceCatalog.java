@@ -12,12 +12,12 @@ import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.bill.RemoteLayout;
-import io.spillway.policy.bill.Terms;
-import io.spillway.policy.bill.Terms.Stored;
-import io.spillway.policy.bill.Worth;
+import io.spillway.policy.bill.BillingTerms;
+import io.spillway.policy.bill.BillingTerms.TargetUsage;
+import io.spillway.policy.bill.BreakEven;
 import io.spillway.policy.language.TargetPrices;
 import io.spillway.policy.price.PairPrices;
-import io.spillway.policy.price.Place;
+import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
 import io.spillway.tier.target.Target.Layout;
@@ -59,31 +59,31 @@ public final class PriceCatalog implements TargetPrices {
     public synchronized PriceBooks books() throws TierException {
         if (books == null) {
             books = contract.isPresent()
-                    ? BillRequest.with(PriceBooks.ours(), contract.get())
-                    : PriceBooks.ours();
+                    ? BillRequest.addPriceBook(PriceBooks.builtIn(), contract.get())
+                    : PriceBooks.builtIn();
         }
         return books;
     }
 
     public RemoteLayout layout() {
-        return BillRequest.USUAL.but(targets.list().stream().collect(Collectors.toMap(TargetRecord::name,
+        return BillRequest.DEFAULT_LAYOUT.withOverrides(targets.list().stream().collect(Collectors.toMap(TargetRecord::name,
                 target -> BillRequest.layout(TargetRequest.layout(target.settings()) == Layout.NATIVE
-                        ? TargetRequest.ALONE
-                        : TargetRequest.packs(target.settings())))));
+                        ? TargetRequest.NO_PACKING
+                        : TargetRequest.packSize(target.settings())))));
     }
 
-    public Optional<String> disks() {
+    public Optional<String> localDiskPrice() {
         return disks;
     }
 
     /** Returns each target's price location. A target without a known provider is priced under its own name. */
-    public Map<String, Place> places() {
-        Map<String, Place> places = new HashMap<>();
+    public Map<String, TariffId> places() {
+        Map<String, TariffId> places = new HashMap<>();
         for (TargetRecord target : targets.list()) {
             places.put(target.name(),
                     providers.of(target).priceKey(target.settings())
-                            .map(key -> new Place(key.vendor(), key.region(), key.storageClass()))
-                            .orElseGet(() -> new Place("own", "targets", target.name())));
+                            .map(key -> new TariffId(key.vendor(), key.region(), key.storageClass()))
+                            .orElseGet(() -> new TariffId("own", "targets", target.name())));
         }
         return places;
     }
@@ -93,15 +93,15 @@ public final class PriceCatalog implements TargetPrices {
     }
 
     /** The terms of a bill. An entered price has a place of its own, so that it changes no other target of the same class. */
-    public Terms terms(BillRequest request, Instant from, Map<String, Stored> already) throws TierException {
+    public BillingTerms terms(BillRequest request, Instant from, Map<String, TargetUsage> already) throws TierException {
         Map<String, Tariff> tariffs = singleTariffs();
-        Map<String, Place> places = places();
+        Map<String, TariffId> places = places();
         tariffs.forEach((name, tariff) -> places.put(name, tariff.place()));
         return request.terms(from, books().with(List.copyOf(tariffs.values()), List.of()), places, already, layout());
     }
 
     private Map<String, Tariff> tariffs() throws TierException {
-        return PairPrices.with(singleTariffs());
+        return PairPrices.addPairs(singleTariffs());
     }
 
     /** The prices of the targets that have any, by name. */
@@ -114,7 +114,7 @@ public final class PriceCatalog implements TargetPrices {
     }
 
     /** The prices of a target, if they are known. */
-    public Optional<Tariff> of(String target) {
+    public Optional<Tariff> tariffOf(String target) {
         try {
             return Optional.ofNullable(tariffs().get(target));
         } catch (TierException _) {
@@ -131,18 +131,18 @@ public final class PriceCatalog implements TargetPrices {
     }
 
     /** Returns the price of a move to the target, if it is known. */
-    public Optional<MovePrice> move(String target) {
-        return of(target).map(there -> new MovePrice(there, layout().in(target)));
+    public Optional<MovePrice> movePrice(String target) {
+        return tariffOf(target).map(there -> new MovePrice(there, layout().forTarget(target)));
     }
 
     @Override
-    public Answer worthwhile(String target, long months) {
+    public Payback worthwhile(String target, long months) {
         try {
-            return Worth
+            return BreakEven
                     .of(tariffs(), disks.map(price -> Tariff.disks(Double.parseDouble(price), "")), layout())
                     .worthwhile(target, months);
         } catch (TierException e) {
-            return new Answer.Unknown(String.valueOf(e.getMessage()), "correct the file of prices.contract");
+            return new Payback.Unknown(String.valueOf(e.getMessage()), "correct the file of prices.contract");
         }
     }
 }

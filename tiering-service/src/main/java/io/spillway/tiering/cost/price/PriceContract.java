@@ -16,7 +16,7 @@ public record PriceContract(Optional<String> text, Optional<String> alarm) {
         }
         try {
             String text = TextFile.read(file.get(), "price book");
-            PriceBooks _ = BillRequest.with(PriceBooks.ours(), text);
+            PriceBooks _ = BillRequest.addPriceBook(PriceBooks.builtIn(), text);
             return new PriceContract(Optional.of(text), Optional.empty());
         } catch (IOException | TierException e) {
             return new PriceContract(Optional.empty(), Optional.of("the file of prices.contract, " + file.get()

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 import io.spillway.cluster.api.registry.TargetRecords;
-import io.spillway.policy.bill.Months;
-import io.spillway.policy.bill.Terms;
+import io.spillway.policy.bill.BillingYear;
+import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.bill.TrafficPrices;
 import io.spillway.policy.forecast.Traffic;
 import io.spillway.policy.forecast.TrafficLog;
@@ -26,17 +26,17 @@ public record Promise(long version, Instant since, Optional<Instant> finish, Lis
     public record Figures(long moved, long requests, long egress, Optional<Double> cost) {}
 
     /** Leaves out what the appliance does not measure afterwards: the storage of backups, and minimum durations. */
-    static Promise of(long version, Instant since, Optional<Instant> finish, TrafficLog log, Terms terms) {
-        Months months = new Months(since);
+    static Promise of(long version, Instant since, Optional<Instant> finish, TrafficLog log, BillingTerms terms) {
+        BillingYear months = new BillingYear(since);
         Map<String, Map<Integer, Traffic>> counted = new TreeMap<>();
         List<Figures> days = new ArrayList<>();
-        for (int month = 0; month < Months.COUNT; month++) {
+        for (int month = 0; month < BillingYear.COUNT; month++) {
             for (int day = months.firstDay(month); day < months.firstDay(month + 1); day++) {
                 for (String target : log.targets()) {
                     Traffic all = log.sum(target, day, day + 1, Purpose.values());
-                    double before = terms.already().keySet().stream()
+                    double before = terms.existingUsage().keySet().stream()
                             .filter(name -> TargetRecords.members(name).contains(target))
-                            .mapToLong(terms::alreadyIn).sum();
+                            .mapToLong(terms::existingBytesIn).sum();
                     double stored = Math.max(0,
                             before + log.sum(target, day, day + 1, Purpose.MOVES, Purpose.EXISTING).byteDays());
                     // The meters do not tell checks from reads.
@@ -45,7 +45,7 @@ public record Promise(long version, Instant since, Optional<Instant> finish, Lis
                                     all.listings(), all.reads() + all.checks(), 0, all.ingress(), all.egress(), stored),
                             Traffic::plus);
                 }
-                days.add(figures(Math.round(log.moved(day + 1)), counted, months, terms));
+                days.add(figures(Math.round(log.movedBytes(day + 1)), counted, months, terms));
             }
         }
         return new Promise(version, since, finish, log.targets(), currency(terms),
@@ -54,12 +54,12 @@ public record Promise(long version, Instant since, Optional<Instant> finish, Lis
                 days.getLast().cost.isEmpty() ? List.of() : days.stream().map(day -> day.cost.orElse(0.0)).toList());
     }
 
-    static String currency(Terms terms) {
+    static String currency(BillingTerms terms) {
         return terms.targets().values().stream().map(tariff -> tariff.book().currency()).findFirst().orElse("USD");
     }
 
     /** @param counted by target and month */
-    static Figures figures(long moved, Map<String, Map<Integer, Traffic>> counted, Months months, Terms terms) {
+    static Figures figures(long moved, Map<String, Map<Integer, Traffic>> counted, BillingYear months, BillingTerms terms) {
         Traffic sum = Traffic.NONE;
         Money cost = Money.ZERO;
         for (var target : counted.entrySet()) {
@@ -68,7 +68,7 @@ public record Promise(long version, Instant since, Optional<Instant> finish, Lis
                 int days = months.firstDay(month.getKey() + 1) - months.firstDay(month.getKey());
                 sum = sum.plus(month.getValue());
                 cost = cost.plus(
-                        prices.map(known -> known.month(month.getValue(), Traffic.NONE, days)).orElse(Money.UNKNOWN));
+                        prices.map(known -> known.monthlyCost(month.getValue(), Traffic.NONE, days)).orElse(Money.UNKNOWN));
             }
         }
         return new Figures(moved, Math.round(sum.requests()), Math.round(sum.egress()),
@@ -80,7 +80,7 @@ public record Promise(long version, Instant since, Optional<Instant> finish, Lis
     }
 
     /** Returns the totals after the given number of days, which must be at least 1. */
-    public Figures after(int days) {
+    public Figures totalsAfter(int days) {
         return new Figures(moved.get(days - 1), requests.get(days - 1), egress.get(days - 1),
                 cost.isEmpty() ? Optional.empty() : Optional.of(cost.get(days - 1)));
     }

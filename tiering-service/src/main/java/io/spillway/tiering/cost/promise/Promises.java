@@ -20,7 +20,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.api.state.RowCodec;
@@ -30,8 +30,8 @@ import io.spillway.cluster.directory.command.Cbor;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.bill.Bill;
-import io.spillway.policy.bill.Months;
-import io.spillway.policy.bill.Terms;
+import io.spillway.policy.bill.BillingYear;
+import io.spillway.policy.bill.BillingTerms;
 import io.spillway.policy.forecast.Traffic;
 import io.spillway.policy.forecast.TrafficLog;
 import io.spillway.tier.run.PolicyVersions;
@@ -47,26 +47,26 @@ import org.slf4j.LoggerFactory;
  * its meters to its own row, and the leader adds storage. A crash loses up to a minute of counts.
  */
 public final class Promises implements AutoCloseable {
-    private static final RowCodec<Promise> PROMISED = RowLayout.PROMISE
-            .of((_, text) -> Cbor.parse(text, Promise.class), Cbor::text);
-    private static final RowCodec<Actual> ACTUAL = RowLayout.ACTUAL.of((_, text) -> Cbor.parse(text, Actual.class),
-            Cbor::text);
-    private static final Duration EVERY = Duration.ofMinutes(1);
+    private static final RowCodec<Promise> FORECAST_PREFIX = RowLayout.PROMISE
+            .of((_, text) -> Cbor.decodeBase64(text, Promise.class), Cbor::encodeBase64);
+    private static final RowCodec<Actual> ACTUAL_PREFIX = RowLayout.ACTUAL.of((_, text) -> Cbor.decodeBase64(text, Actual.class),
+            Cbor::encodeBase64);
+    private static final Duration SAVE_INTERVAL = Duration.ofMinutes(1);
     /** Counting what the targets hold reads every bucket's journal. */
-    private static final Duration STORAGE_EVERY = Duration.ofHours(1);
+    private static final Duration STORAGE_COUNT_INTERVAL = Duration.ofHours(1);
     private static final Logger LOG = LoggerFactory.getLogger(Promises.class);
 
-    private final KeptTexts texts;
+    private final StateStore stateStore;
     private final FormatLevels levels;
     private final NodeId node;
-    private final BooleanSupplier leads;
+    private final BooleanSupplier isLeader;
     private final PolicyVersions policies;
     private final PriceCatalog prices;
     private final Meters meters;
     private final Clock clock;
-    private final PeriodicTask task = PeriodicTask.of("policy-promises", EVERY, this::count);
+    private final PeriodicTask task = PeriodicTask.of("policy-promises", SAVE_INTERVAL, this::recordUsage);
     /** The last meter reading saved for each policy. A policy without one starts at {@link #latest}. */
-    private final Map<String, Reading> booked = new HashMap<>();
+    private final Map<String, Reading> savedReadings = new HashMap<>();
     private Reading latest = new Reading(Map.of(), Map.of());
 
     /**
@@ -103,12 +103,12 @@ public final class Promises implements AutoCloseable {
      */
     public record Comparison(Promise promise, int days, Figures actual, List<String> others) {}
 
-    public Promises(KeptTexts texts, FormatLevels levels, NodeId node, BooleanSupplier leads, PolicyVersions policies,
+    public Promises(StateStore stateStore, FormatLevels levels, NodeId node, BooleanSupplier isLeader, PolicyVersions policies,
             PriceCatalog prices, Meters meters, Clock clock) {
-        this.texts = texts;
+        this.stateStore = stateStore;
         this.levels = levels;
         this.node = node;
-        this.leads = leads;
+        this.isLeader = isLeader;
         this.policies = policies;
         this.prices = prices;
         this.meters = meters;
@@ -120,13 +120,13 @@ public final class Promises implements AutoCloseable {
     }
 
     /** Stores the promise of a version that has come in force, unless it has one. A failure leaves the policy without. */
-    public synchronized void make(PolicyVersion version, Bill bill, Terms terms) {
+    public synchronized void saveForecast(PolicyVersion version, Bill bill, BillingTerms terms) {
         String policy = version.policy().name();
         Optional<TrafficLog> log = bill.prognosis().traffic().filter(traffic -> !traffic.targets().isEmpty());
         if (log.isPresent() && levels.current().isAtLeast(FormatLevel.V25) && find(policy).isEmpty()) {
             try {
-                booked.put(policy, read());
-                PROMISED.in(texts).put(policy,
+                savedReadings.put(policy, read());
+                FORECAST_PREFIX.in(stateStore).put(policy,
                         Promise.of(version.number(), now(), bill.prognosis().finish(), log.get(), terms));
             } catch (ObjectStoreException e) {
                 LOG.warn("the promise of policy {} was not stored; apply it again to compare it: {}", policy,
@@ -141,14 +141,14 @@ public final class Promises implements AutoCloseable {
      */
     public synchronized Optional<Comparison> compare(String policy) {
         return find(policy).map(promise -> {
-            Actual actual = stored(policy, promise).plus(unbooked(policy, promise, read(), Map.of()));
+            Actual actual = savedUsage(policy, promise).plus(unsavedUsage(policy, promise, read(), Map.of()));
             List<String> others = policies.inForce().stream().map(PolicyVersion::policy)
                     .filter(other -> !other.name().equals(policy)
                             && other.targets().anyMatch(promise.targets()::contains))
                     .map(Policy::name).toList();
             return new Comparison(promise,
                     Math.clamp(Duration.between(promise.since(), now()).toDays() + 1, 1, promise.days()),
-                    Promise.figures(actual.moved, actual.counted, new Months(promise.since()), pricesOf(promise)),
+                    Promise.figures(actual.moved, actual.counted, new BillingYear(promise.since()), pricesOf(promise)),
                     others);
         });
     }
@@ -156,60 +156,60 @@ public final class Promises implements AutoCloseable {
     /** Compares every policy with its forecast; empty unless this node is the leader. */
     public Map<String, Comparison> compareAll() {
         Map<String, Comparison> all = new TreeMap<>();
-        names().stream().filter(_ -> leads.getAsBoolean())
+        names().stream().filter(_ -> isLeader.getAsBoolean())
                 .forEach(policy -> compare(policy).ifPresent(found -> all.put(policy, found)));
         return all;
     }
 
     private List<String> names() {
-        return PROMISED.in(texts).ids();
+        return FORECAST_PREFIX.in(stateStore).ids();
     }
 
-    private Terms pricesOf(Promise promise) {
+    private BillingTerms pricesOf(Promise promise) {
         try {
-            Terms terms = prices.terms(BillRequest.PLAIN, now(), Map.of()).inOneCurrency(promise.targets());
-            return Promise.currency(terms).equals(promise.currency()) ? terms : Terms.unpriced(now());
+            BillingTerms terms = prices.terms(BillRequest.NO_ASSUMPTIONS, now(), Map.of()).inOneCurrency(promise.targets());
+            return Promise.currency(terms).equals(promise.currency()) ? terms : BillingTerms.unpriced(now());
         } catch (TierException _) {
             // An invalid price book has its own alarm.
-            return Terms.unpriced(now());
+            return BillingTerms.unpriced(now());
         }
     }
 
     private Optional<Promise> find(String policy) {
-        return PROMISED.in(texts).find(policy)
+        return FORECAST_PREFIX.in(stateStore).find(policy)
                 .filter(promise -> policies.newest(policy).filter(version -> version.number() == promise.version())
                         .isPresent());
     }
 
     /** Forgets the promise and the counts of a policy that has ended. */
-    public synchronized void forget(String policy) throws ObjectStoreException {
-        TypedTable<Actual> counts = ACTUAL.under(policy + "/").in(texts);
+    public synchronized void delete(String policy) throws ObjectStoreException {
+        TypedTable<Actual> counts = ACTUAL_PREFIX.under(policy + "/").in(stateStore);
         for (String id : counts.ids()) {
             counts.delete(id);
         }
-        if (PROMISED.in(texts).contains(policy)) {
-            PROMISED.in(texts).delete(policy);
+        if (FORECAST_PREFIX.in(stateStore).contains(policy)) {
+            FORECAST_PREFIX.in(stateStore).delete(policy);
         }
     }
 
     /** Saves the usage since the last call. */
-    public synchronized void count() {
-        count(leads.getAsBoolean());
+    public synchronized void recordUsage() {
+        recordUsage(isLeader.getAsBoolean());
     }
 
-    private synchronized void count(boolean withStorage) {
+    private synchronized void recordUsage(boolean withStorage) {
         Reading reading = read();
         List<String> names = names();
-        booked.keySet().retainAll(names);
+        savedReadings.keySet().retainAll(names);
         for (String policy : names) {
             try {
-                booked.putIfAbsent(policy, latest);
+                savedReadings.putIfAbsent(policy, latest);
                 Optional<Promise> promise = find(policy);
                 if (promise.isPresent()) {
-                    book(policy, promise.get(), unbooked(policy, promise.get(), reading,
+                    addUsage(policy, promise.get(), unsavedUsage(policy, promise.get(), reading,
                             withStorage ? storage(policy, promise.get()) : Map.of()));
                 }
-                booked.put(policy, reading);
+                savedReadings.put(policy, reading);
             } catch (ObjectStoreException e) {
                 LOG.debug("the counts of policy {} are stored later: {}", policy, e.getMessage());
             }
@@ -217,19 +217,19 @@ public final class Promises implements AutoCloseable {
         latest = reading;
     }
 
-    private void book(String policy, Promise promise, Actual more) throws ObjectStoreException {
+    private void addUsage(String policy, Promise promise, Actual more) throws ObjectStoreException {
         String row = policy + "/" + node;
-        Actual before = sum(ACTUAL.in(texts).find(row).stream(), promise);
+        Actual before = sum(ACTUAL_PREFIX.in(stateStore).find(row).stream(), promise);
         if (!before.plus(more).equals(before)) {
-            ACTUAL.in(texts).put(row, before.plus(more));
+            ACTUAL_PREFIX.in(stateStore).put(row, before.plus(more));
         }
     }
 
     /** Returns each target's unrecorded byte-days; empty until the storage count is due. */
     private Map<String, Double> storage(String policy, Promise promise) {
-        Duration passed = Duration.between(stored(policy, promise).storedUntil, now());
+        Duration passed = Duration.between(savedUsage(policy, promise).storedUntil, now());
         Map<String, Double> byteDays = new HashMap<>();
-        if (passed.compareTo(STORAGE_EVERY) >= 0 && month(promise) < Months.COUNT) {
+        if (passed.compareTo(STORAGE_COUNT_INTERVAL) >= 0 && month(promise) < BillingYear.COUNT) {
             promise.targets().forEach(target -> meters.stored.apply(target)
                     .ifPresent(bytes -> byteDays.put(target,
                             (double) bytes * passed.toSeconds() / Duration.ofDays(1).toSeconds())));
@@ -237,26 +237,26 @@ public final class Promises implements AutoCloseable {
         return byteDays.size() == promise.targets().size() ? byteDays : Map.of();
     }
 
-    private Actual unbooked(String policy, Promise promise, Reading reading, Map<String, Double> storage) {
+    private Actual unsavedUsage(String policy, Promise promise, Reading reading, Map<String, Double> storage) {
         int month = month(promise);
-        if (month == Months.COUNT) {
+        if (month == BillingYear.COUNT) {
             return sum(Stream.empty(), promise);
         }
-        Reading before = booked.getOrDefault(policy, latest);
+        Reading before = savedReadings.getOrDefault(policy, latest);
         return new Actual(promise.since(), storage.isEmpty() ? promise.since() : now(),
                 reading.moved.getOrDefault(policy, 0L) - before.moved.getOrDefault(policy, 0L),
                 promise.targets().stream().collect(Collectors.toMap(target -> target, target -> Map.of(month,
                         reading.billed.getOrDefault(target, Traffic.NONE)
                                 .plus(before.billed.getOrDefault(target, Traffic.NONE).times(-1))
-                                .storing(storage.getOrDefault(target, 0.0))))));
+                                .withByteDays(storage.getOrDefault(target, 0.0))))));
     }
 
     private int month(Promise promise) {
-        return (int) new Months(promise.since()).passed(now());
+        return (int) new BillingYear(promise.since()).elapsedMonths(now());
     }
 
-    private Actual stored(String policy, Promise promise) {
-        return sum(ACTUAL.under(policy + "/").in(texts).all().values().stream(), promise);
+    private Actual savedUsage(String policy, Promise promise) {
+        return sum(ACTUAL_PREFIX.under(policy + "/").in(stateStore).all().values().stream(), promise);
     }
 
     private static Actual sum(Stream<Actual> rows, Promise promise) {
@@ -276,6 +276,6 @@ public final class Promises implements AutoCloseable {
     @Override
     public void close() {
         task.close();
-        Waits.join(Thread.ofVirtual().start(() -> count(/* withStorage= */ false)), Duration.ofSeconds(2));
+        Waits.join(Thread.ofVirtual().start(() -> recordUsage(/* withStorage= */ false)), Duration.ofSeconds(2));
     }
 }

@@ -34,9 +34,9 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
             job -> List.of(job.state, job.begun, job.total, job.left, job.to));
     private static final Duration COUNT_EVERY = Duration.ofSeconds(1);
     /** Counting reads every bucket, and takes at most a tenth of the time. */
-    private static final int REST_FACTOR = 9;
+    private static final int PAUSE_FACTOR = 9;
     private static final Duration CHECKPOINT_EVERY = Duration.ofSeconds(30);
-    private static final int HISTORY = 20;
+    private static final int JOB_HISTORY_SIZE = 20;
 
     private final Evacuations evacuations;
 
@@ -48,31 +48,31 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
     public record Progress(String id, String to, JobState state, Instant begun, long total, long left,
             Optional<String> problem) implements StoredJob<Progress> {
         @Override
-        public Progress in(JobState next, Optional<String> why) {
+        public Progress withState(JobState next, Optional<String> why) {
             return new Progress(id, to, next, begun, total, left, why);
         }
 
-        Progress counted(Evacuations.Look look) {
-            long now = look.left().objects() + look.arriving();
-            return new Progress(id, to, look.isEmpty() ? JobState.DONE : state, begun, Math.max(total, now), now,
+        Progress withStatus(Evacuations.EvacuationStatus status) {
+            long now = status.left().objects() + status.arriving();
+            return new Progress(id, to, status.isEmpty() ? JobState.DONE : state, begun, Math.max(total, now), now,
                     problem);
         }
     }
 
     public EvacuationJobs(Evacuations evacuations, Host host) {
-        super("evacuation", ROWS, HISTORY, host);
+        super("evacuation", ROWS, JOB_HISTORY_SIZE, host);
         this.evacuations = evacuations;
     }
 
     /** Begins, pauses or continues an evacuation. */
-    public Evacuations.Look set(String target, Evacuation order)
+    public Evacuations.EvacuationStatus set(String target, Evacuation order)
             throws TierException, ObjectStoreException, JobRefusedException {
         Optional<Progress> open = find(target).filter(job -> !job.state.isOver() && job.to.equals(order.to()));
-        Evacuations.Look look = evacuations.set(target, order);
+        Evacuations.EvacuationStatus status = evacuations.set(target, order);
         Progress job = open.orElse(
                 new Progress(target, order.to(), JobState.RUNNING, host().clock().instant(), 0, 0, Optional.empty()));
-        var _ = add(job.in(order.paused() ? JobState.PAUSED : JobState.RUNNING).counted(look), Integer.MAX_VALUE);
-        return look;
+        var _ = add(job.withState(order.paused() ? JobState.PAUSED : JobState.RUNNING).withStatus(status), Integer.MAX_VALUE);
+        return status;
     }
 
     /** Cancels the evacuation. Objects that have not moved stay where they are. */
@@ -81,7 +81,7 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
         evacuations.stop(target);
         synchronized (this) {
             if (job.isPresent() && !job.get().state.isOver()) {
-                String _ = store(job.get().in(JobState.CANCELLED));
+                String _ = store(job.get().withState(JobState.CANCELLED));
             }
             schedule();
         }
@@ -89,46 +89,46 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
 
     /** An evacuation that is done keeps its target closed to new objects until it is cancelled. */
     @Override
-    public Optional<JobState> outcome(Progress job, JobAction action) {
+    public Optional<JobState> stateAfter(Progress job, JobAction action) {
         return action == JobAction.CANCEL && evacuations.targets().evacuation(job.id).isPresent()
                 ? Optional.of(JobState.CANCELLED)
-                : super.outcome(job, action);
+                : super.stateAfter(job, action);
     }
 
     @Override
     // Changing the evacuation calls the target, which may hang.
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public Progress control(String id, JobAction action) throws JobRefusedException, ObjectStoreException {
-        Progress job = stored(id);
+        Progress job = loadJob(id);
         try {
-            switch (outcome(job, action).orElseThrow(() -> refusal(job, action))) {
+            switch (stateAfter(job, action).orElseThrow(() -> refusal(job, action))) {
                 case CANCELLED -> stop(id);
                 case JobState next -> set(id, new Evacuation(job.to, next == JobState.PAUSED));
             }
         } catch (TierException e) {
             throw new JobRefusedException(String.valueOf(e.getMessage()));
         }
-        return stored(id);
+        return loadJob(id);
     }
 
     @Override
-    protected PeriodicTask.Work steps(JobRun<Progress> run) {
+    protected PeriodicTask.Work createStep(JobRun<Progress> run) {
         Ticker ticker = host().ticker();
         return () -> {
             long saved = ticker.nanos();
             while (!run.throttle().isStopped() && ticker.since(saved).compareTo(CHECKPOINT_EVERY) < 0) {
                 long begun = ticker.nanos();
-                Evacuations.Look look = evacuations.look(run.job().id, Optional.empty());
-                if (look.evacuation().isPresent() && look.isEmpty()) {
-                    run.checkpoint(job -> job.counted(look));
+                Evacuations.EvacuationStatus status = evacuations.status(run.job().id, Optional.empty());
+                if (status.evacuation().isPresent() && status.isEmpty()) {
+                    run.checkpoint(job -> job.withStatus(status));
                     return;
                 }
-                run.report(job -> job.counted(look).in(job.state));
-                run.continues(true);
-                if (!look.waits().isEmpty()) {
-                    run.waitFor(String.join("; ", look.waits()), look.needsOperator());
+                run.report(job -> job.withStatus(status).withState(job.state));
+                run.clearWait(true);
+                if (!status.waits().isEmpty()) {
+                    run.reportWait(String.join("; ", status.waits()), status.needsOperator());
                 }
-                run.throttle().sleep(COUNT_EVERY.plus(ticker.since(begun).multipliedBy(REST_FACTOR)));
+                run.throttle().sleep(COUNT_EVERY.plus(ticker.since(begun).multipliedBy(PAUSE_FACTOR)));
             }
             run.checkpoint(job -> job);
         };
@@ -137,7 +137,7 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
     @Override
     protected Map<String, String> rows() {
         Map<String, String> rows = new HashMap<>();
-        Stream.concat(super.rows().keySet().stream(), evacuations.targets().evacuated().stream()).distinct()
+        Stream.concat(super.rows().keySet().stream(), evacuations.targets().evacuatingTargets().stream()).distinct()
                 .forEach(id -> row(id).ifPresent(row -> rows.put(id, row)));
         return rows;
     }
@@ -156,7 +156,7 @@ public final class EvacuationJobs extends JobRunner<EvacuationJobs.Progress> {
         return evacuations.targets().evacuation(id).map(order -> {
             Progress job = stored.filter(known -> known.to.equals(order.to()) && known.state != JobState.CANCELLED)
                     .orElse(new Progress(id, order.to(), JobState.RUNNING, Instant.EPOCH, 0, 0, Optional.empty()));
-            return job.state == JobState.DONE ? job : job.in(order.paused() ? JobState.PAUSED : JobState.RUNNING);
-        }).or(() -> stored.map(job -> job.state.isOver() ? job : job.in(JobState.CANCELLED))).map(this::write);
+            return job.state == JobState.DONE ? job : job.withState(order.paused() ? JobState.PAUSED : JobState.RUNNING);
+        }).or(() -> stored.map(job -> job.state.isOver() ? job : job.withState(JobState.CANCELLED))).map(this::write);
     }
 }

@@ -12,11 +12,11 @@ import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.RemoteObjects;
-import io.spillway.cluster.api.transition.RemoteObjects.Amount;
+import io.spillway.cluster.api.transition.RemoteObjects.RemoteUsage;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.price.Money;
 import io.spillway.policy.price.Tariff;
-import io.spillway.policy.price.Tariff.Stock;
+import io.spillway.policy.price.Tariff.StoredUsage;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.DeletedHistory;
 import io.spillway.tier.evidence.KeptVersions;
@@ -30,7 +30,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
         RemoteObjects objects, TieringEngine engine) {
 
     /** Each damaged object may have an alarm of its own, and the status shows all. */
-    private static final int REASONS = 10;
+    private static final int MAX_REASONS = 10;
 
     /**
      * A target's evacuation status.
@@ -46,7 +46,7 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
      * @param stranded the part of {@code left} in deleted buckets' histories, which does not move
      * @param shredded the part of {@code left} whose key was destroyed
      */
-    public record Look(String target, Optional<Evacuation> evacuation, Amount left, Optional<Archived> archived,
+    public record EvacuationStatus(String target, Optional<Evacuation> evacuation, RemoteUsage left, Optional<Archived> archived,
             Optional<Cost> cost, boolean decrypts, List<String> policies, List<String> waits, long arriving,
             long stranded, long shredded) {
         /** Whether waiting cannot finish the evacuation. Faults of targets have alarms of their own. */
@@ -75,45 +75,45 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
      * @param to a proposed destination; by default, that of the current evacuation
      * @throws TierException if the target does not exist or the destination is unsuitable
      */
-    public Look look(String target, Optional<String> to) throws TierException, ObjectStoreException {
+    public EvacuationStatus status(String target, Optional<String> to) throws TierException, ObjectStoreException {
         targets.require(target);
         if (to.isPresent()) {
-            targets.requireWay(target, to.get());
+            targets.requireCanEvacuate(target, to.get());
         }
         Optional<Evacuation> evacuation = targets.evacuation(target);
         Optional<String> other = to.or(() -> evacuation.map(Evacuation::to));
         // Counted first, so that an object which arrives meanwhile is in one of the counts.
         long arriving = evacuation.isPresent() ? targets.arriving(target) : 0;
-        Amount left = Amount.NOTHING;
-        Amount archived = Amount.NOTHING;
+        RemoteUsage left = RemoteUsage.NOTHING;
+        RemoteUsage archived = RemoteUsage.NOTHING;
         long inBoth = 0;
         List<ContainerEntry> buckets = KeptVersions.liveBuckets(candidates);
         for (ContainerEntry container : buckets) {
-            for (Map.Entry<String, Amount> there : objects.byTarget(container.ref()).entrySet()) {
+            for (Map.Entry<String, RemoteUsage> there : objects.usageByTarget(container.ref()).entrySet()) {
                 List<String> members = TargetRecords.members(there.getKey());
                 if (members.contains(target)) {
                     left = left.plus(there.getValue());
                     archived = archived.plus(
-                            members.stream().allMatch(targets::isArchive) ? there.getValue() : Amount.NOTHING);
+                            members.stream().allMatch(targets::isArchive) ? there.getValue() : RemoteUsage.NOTHING);
                     inBoth += to.filter(members::contains).isPresent() ? there.getValue().objects() : 0;
                 }
             }
         }
         List<DeletedHistory> frozen = DeletedHistory.in(target, candidates, objects);
-        Amount stranded = frozen.stream().map(DeletedHistory::amount).reduce(Amount.NOTHING, Amount::plus);
+        RemoteUsage stranded = frozen.stream().map(DeletedHistory::amount).reduce(RemoteUsage.NOTHING, RemoteUsage::plus);
         if (inBoth > 0) {
             throw new TierException("target " + target + " cannot be emptied into target " + to.orElseThrow() + ": "
                     + inBoth
                     + " objects have a copy in each of the two. Name a third target, or let their rule name one of"
                     + " the two alone");
         }
-        Amount all = left.plus(stranded);
-        long unreadable = evacuation.isPresent() ? shredded(buckets, target) : 0;
+        RemoteUsage all = left.plus(stranded);
+        long unreadable = evacuation.isPresent() ? countShredded(buckets, target) : 0;
         Optional<Archived> restores = archived(target, archived);
-        return new Look(target, evacuation, all, restores, other.flatMap(name -> cost(target, name, all)),
+        return new EvacuationStatus(target, evacuation, all, restores, other.flatMap(name -> cost(target, name, all)),
                 targets.encrypts(target) && other.filter(name -> !targets.encrypts(name)).isPresent(),
-                policies.movingTo(target), evacuation.filter(wanted -> !wanted.paused() && all.objects() > 0)
-                        .map(wanted -> waits(target, wanted.to(), restores, unreadable, frozen))
+                policies.policiesUsing(target), evacuation.filter(wanted -> !wanted.paused() && all.objects() > 0)
+                        .map(wanted -> delayReasons(target, wanted.to(), restores, unreadable, frozen))
                         .orElse(arriving == 0
                                 ? List.of()
                                 : List.of(Plural.count(arriving, "object", "is", "are") + " still being uploaded to "
@@ -121,10 +121,10 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
                 arriving, stranded.objects(), unreadable);
     }
 
-    private long shredded(List<ContainerEntry> containers, String target) throws ObjectStoreException {
+    private long countShredded(List<ContainerEntry> containers, String target) throws ObjectStoreException {
         long count = 0;
         for (ContainerEntry container : targets.hasShredded() ? containers : List.<ContainerEntry>of()) {
-            count += objects.byTarget(container.ref(), targets::isShredded).entrySet().stream()
+            count += objects.usageByTarget(container.ref(), targets::isShredded).entrySet().stream()
                     .filter(there -> TargetRecords.members(there.getKey()).contains(target))
                     .mapToLong(there -> there.getValue().objects()).sum();
         }
@@ -132,9 +132,9 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
     }
 
     /** Lists the reasons for delays without contacting a target, which might hang. */
-    private List<String> waits(String from, String to, Optional<Archived> archived, long shredded,
+    private List<String> delayReasons(String from, String to, Optional<Archived> archived, long shredded,
             List<DeletedHistory> frozen) {
-        List<String> waits = new ArrayList<>(frozen.stream().limit(REASONS).map(DeletedHistory::describe).toList());
+        List<String> waits = new ArrayList<>(frozen.stream().limit(MAX_REASONS).map(DeletedHistory::describe).toList());
         if (shredded > 0) {
             waits.add(
                     Plural.count(shredded, "object")
@@ -146,14 +146,14 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
         engine.alarms().stream()
                 .filter(alarm -> subjects.contains(alarm.subject()) || alarm.message().startsWith("cannot be moved")
                         && alarm.message().contains("target " + from + ":"))
-                .limit(REASONS).forEach(alarm -> waits.add(alarm.subject() + ": " + alarm.message()));
+                .limit(MAX_REASONS).forEach(alarm -> waits.add(alarm.subject() + ": " + alarm.message()));
         for (String name : List.of(from, to)) {
             // It becomes an alarm only after a minute.
-            engine.watch().silentSince(name)
+            engine.watch().unresponsiveSince(name)
                     .filter(_ -> waits.stream().noneMatch(told -> told.startsWith("target " + name + ":")))
                     .ifPresent(_ -> waits.add("target " + name + " does not answer"));
         }
-        engine.waits(to).ifPresent(budget -> waits
+        engine.waitReason(to).ifPresent(budget -> waits
                 .add(budget.reason() + budget.until().map(until -> " until " + until).orElse("")));
         archived.filter(archive -> archive.restoring() > 0)
                 .ifPresent(archive -> waits.add("%,d restores from the archive class are under way%s".formatted(
@@ -162,48 +162,48 @@ public record Evacuations(TargetAdministration targets, PolicyRegistry policies,
         return waits;
     }
 
-    private Optional<Archived> archived(String target, Amount held) {
+    private Optional<Archived> archived(String target, RemoteUsage held) {
         if (held.remoteObjects() == 0) {
             return Optional.empty();
         }
         Optional<MovePrice> source = policies.price(target);
-        return Optional.of(new Archived(held.remoteObjects(), engine.restores().underWay(target),
-                source.flatMap(price -> price.there().restores().stream().findFirst()).map(Tariff.Restore::hours),
-                source.map(price -> new Cost(price.there().early(held.bytes()), price.currency()))));
+        return Optional.of(new Archived(held.remoteObjects(), engine.restores().runningCount(target),
+                source.flatMap(price -> price.tariff().restores().stream().findFirst()).map(Tariff.Restore::hours),
+                source.map(price -> new Cost(price.tariff().earlyDeletionFee(held.bytes()), price.currency()))));
     }
 
-    private Optional<Cost> cost(String from, String to, Amount held) {
+    private Optional<Cost> cost(String from, String to, RemoteUsage held) {
         Optional<MovePrice> source = policies.price(from);
         return policies.price(to).filter(there -> source.isPresent()
                 && source.get().currency().equals(there.currency())).map(there -> {
-                    Tariff leaves = source.get().there();
-                    Money reading = leaves.isBeside(there.there())
-                            ? leaves.fetching(held.remoteObjects(), held.bytes())
-                            : leaves.reading(new Stock(held.remoteObjects(), held.bytes(), 0, 0, List.of(0.0, 0.0)),
+                    Tariff leaves = source.get().tariff();
+                    Money reading = leaves.isSameRegion(there.tariff())
+                            ? leaves.inRegionReadCost(held.remoteObjects(), held.bytes())
+                            : leaves.readCost(new StoredUsage(held.remoteObjects(), held.bytes(), 0, 0, List.of(0.0, 0.0)),
                                     1);
                     // Packs go as packs, unless each object is to have its own name there.
                     long uploads = there.layout().packObjects() == 1 ? held.objects() : held.remoteObjects();
                     double parts = uploads == 0 ? 0 : uploads * there.layout().parts(held.bytes() / uploads);
-                    return new Cost(reading.plus(there.there().uploads(uploads, parts)),
+                    return new Cost(reading.plus(there.tariff().uploadCost(uploads, parts)),
                             there.currency());
                 });
     }
 
     /** Starts, resumes or pauses an evacuation, and returns its status. */
-    public Look set(String target, Evacuation evacuation) throws TierException, ObjectStoreException {
-        Look _ = look(target, Optional.of(evacuation.to()));
-        targets.empty(target, Optional.of(evacuation));
+    public EvacuationStatus set(String target, Evacuation evacuation) throws TierException, ObjectStoreException {
+        EvacuationStatus _ = status(target, Optional.of(evacuation.to()));
+        targets.setEvacuation(target, Optional.of(evacuation));
 
-        policies.lookAtEmptied(engine.alarmBook());
+        policies.updateEvacuationAlarms(engine.alarmBook());
         engine.wake();
-        return look(target, Optional.empty());
+        return status(target, Optional.empty());
     }
 
     /** Cancels an evacuation. Objects that have not moved stay where they are. */
     public void stop(String target) throws TierException, ObjectStoreException {
 
-        targets.empty(target, Optional.empty());
-        policies.lookAtEmptied(engine.alarmBook());
+        targets.setEvacuation(target, Optional.empty());
+        policies.updateEvacuationAlarms(engine.alarmBook());
     }
 
 }

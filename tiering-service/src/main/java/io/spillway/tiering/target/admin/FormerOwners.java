@@ -14,7 +14,7 @@ import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.engine.DirectoryStream;
 import io.spillway.tier.backup.ClusterFolders;
-import io.spillway.tier.restore.Copies;
+import io.spillway.tier.restore.ClusterBackups;
 import io.spillway.tier.target.Target;
 import io.spillway.tiering.keys.TargetKeys;
 
@@ -23,14 +23,14 @@ record FormerOwners(Target target, ClusterId cluster, Candidates buckets, Direct
     /** A sentence for each former owner with backups of buckets that are not here, or only in part or by name. */
     List<String> unknownBuckets() throws CloudException, ObjectStoreException {
         List<String> found = new ArrayList<>();
-        for (ClusterId owner : ClusterFolders.besides(cluster, target.store())) {
+        for (ClusterId owner : ClusterFolders.listOtherClusters(cluster, target.store())) {
             long unknown = 0;
             Set<String> differing = new TreeSet<>();
-            for (var backups : Copies.in(target.store(), owner).containers().entrySet()) {
+            for (var backups : ClusterBackups.list(target.store(), owner).containers().entrySet()) {
                 Optional<Candidates.ContainerEntry> here = buckets.container(backups.getKey());
                 if (here.isEmpty()) {
                     unknown++;
-                } else if (received(stream.standing(backups.getKey()), owner) < backups.getValue().getFirst().name()
+                } else if (received(stream.replicationState(backups.getKey()), owner) < backups.getValue().getFirst().name()
                         .sequence()) {
                     unknown++;
                     differing.add(here.get().name().value());
@@ -67,7 +67,7 @@ record FormerOwners(Target target, ClusterId cluster, Candidates buckets, Direct
         List<String> found = new ArrayList<>();
         try {
             found.addAll(unknownBuckets());
-            for (ClusterId owner : ClusterFolders.besides(cluster, target.store())) {
+            for (ClusterId owner : ClusterFolders.listOtherClusters(cluster, target.store())) {
                 if (keys.needsAnotherRecoveryKey(owner)) {
                     found.add("the former owner " + owner
                             + " had another recovery key than this site. Keep both, and test this site's: spillway key recovery check");

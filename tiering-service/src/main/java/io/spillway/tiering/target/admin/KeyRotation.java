@@ -19,7 +19,7 @@ import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKeyRotation;
 import io.spillway.keys.RecoveryKey;
-import io.spillway.keys.RecoveryKey.PublicHalf;
+import io.spillway.keys.RecoveryKey.RecoveryPublicKey;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.keys.TargetKeys;
 import io.spillway.tiering.target.OpenTargets;
@@ -52,26 +52,26 @@ public final class KeyRotation {
     /**
      * The result of a key change.
      *
-     * @param left a message for each target that was not updated, which its next backup completes
+     * @param problems a message for each target that was not updated, which its next backup completes
      */
-    public record Changed<T>(T made, List<String> left) {
+    public record Changed<T>(T result, List<String> problems) {
         public Changed {
-            left = List.copyOf(left);
+            problems = List.copyOf(problems);
         }
     }
 
     @FunctionalInterface
     private interface Change {
-        void in(TargetKeys target) throws CloudException, IOException;
+        void applyTo(TargetKeys target) throws CloudException, IOException;
     }
 
     /**
      * Makes another recovery key, and wraps every key for it in every target. The former one opens them too until somebody
      * has confirmed the new one. No data is written again.
      */
-    public synchronized Changed<RecoveryKey> renewRecovery() throws IOException {
-        RecoveryKey fresh = keys.renew();
-        return new Changed<>(fresh, everywhere(TargetKeys::bringAll,
+    public synchronized Changed<RecoveryKey> rotateRecoveryKey() throws IOException {
+        RecoveryKey fresh = keys.rotateRecoveryKey();
+        return new Changed<>(fresh, applyToAllTargets(TargetKeys::syncAllKeys,
                 "target %s has no keys for the new recovery key yet: %s"));
     }
 
@@ -80,15 +80,15 @@ public final class KeyRotation {
      *
      * @return empty if the given key is not the current one
      */
-    public synchronized Optional<Changed<PublicHalf>> confirm(PublicHalf half) throws IOException {
-        return keys.confirm(half)
-                ? Optional.of(new Changed<>(half, everywhere(KeyRotation::retireFormerKey,
+    public synchronized Optional<Changed<RecoveryPublicKey>> confirm(RecoveryPublicKey half) throws IOException {
+        return keys.confirmRecoveryKey(half)
+                ? Optional.of(new Changed<>(half, applyToAllTargets(KeyRotation::retireFormerKey,
                         "target %s may still have keys for a former recovery key: %s")))
                 : Optional.empty();
     }
 
     private static void retireFormerKey(TargetKeys target) throws CloudException, IOException {
-        target.bringAll();
+        target.syncAllKeys();
         for (ClusterId owner : target.formerOwnersWithout(Set.of())) {
             if (target.needsAnotherRecoveryKey(owner)) {
                 throw new IOException(
@@ -99,9 +99,9 @@ public final class KeyRotation {
     }
 
     /** Replaces the master key. The old one no longer decrypts anything on this appliance. */
-    public synchronized void renewMasterKey() throws IOException, TierException {
-        if (!keys.damaged().isEmpty()) {
-            throw new TierException("the master key was not renewed: the key files " + keys.damaged()
+    public synchronized void rotateMasterKey() throws IOException, TierException {
+        if (!keys.damagedFiles().isEmpty()) {
+            throw new TierException("the master key was not renewed: the key files " + keys.damagedFiles()
                     + " are damaged, and only the current master key opens good copies of them; put those back and restart first");
         }
         if (keys.master().configuredVaultKey().isPresent() && !level.get().isAtLeast(FormatLevel.V24)) {
@@ -124,29 +124,29 @@ public final class KeyRotation {
                     + ", which S3 object lock protects. Try again when the retention is over or the legal hold is"
                     + " removed (spillway object explain shows them)");
         }
-        if (!keys.damaged().isEmpty()) {
+        if (!keys.damagedFiles().isEmpty()) {
             throw new TierException(
-                    "nothing was destroyed: the key files " + keys.damaged() + " are damaged, and one may"
+                    "nothing was destroyed: the key files " + keys.damagedFiles() + " are damaged, and one may"
                             + " be of this account; put back good copies and restart first");
         }
-        Set<String> before = keys.destroyed();
+        Set<String> before = keys.destroyedIds();
         if (!keys.destroy(account)) {
-            List<String> doubts = everywhere(target -> requireNoOtherKeys(target.formerOwnersWithout(Set.of())),
+            List<String> doubts = applyToAllTargets(target -> requireNoOtherKeys(target.formerOwnersWithout(Set.of())),
                     ". Target %s may have a key for it: %s");
             throw new TierException("account " + account
                     + " has no encryption key, so nothing was destroyed: it is misspelled (spillway account list), was"
                     + " shredded before, or has nothing in an encrypted target" + String.join("", doubts));
         }
-        Set<String> destroyed = keys.destroyed();
+        Set<String> destroyed = keys.destroyedIds();
         Set<String> ids = destroyed.stream().filter(id -> !before.contains(id)).collect(Collectors.toSet());
-        List<String> left = everywhere(target -> {
+        List<String> problems = applyToAllTargets(target -> {
             List<ClusterId> others = target.formerOwnersWithout(ids);
             for (String id : destroyed) {
                 target.remove(id);
             }
             requireNoOtherKeys(others);
         }, "target %s may still have a copy of the key, which the recovery key opens: %s");
-        return new Changed<>(account, left);
+        return new Changed<>(account, problems);
     }
 
     private static void requireNoOtherKeys(List<ClusterId> formerOwners) throws IOException {
@@ -157,18 +157,18 @@ public final class KeyRotation {
         }
     }
 
-    private List<String> everywhere(Change change, String problem) {
-        List<String> left = new ArrayList<>();
+    private List<String> applyToAllTargets(Change change, String problem) {
+        List<String> problems = new ArrayList<>();
         for (TargetRecord record : records.list()) {
             try {
                 Optional<TargetKeys> target = open.keys(record.name());
                 if (target.isPresent()) {
-                    change.in(target.get());
+                    change.applyTo(target.get());
                 }
             } catch (CloudException | IOException e) {
-                left.add(problem.formatted(record.name(), e.getMessage()));
+                problems.add(problem.formatted(record.name(), e.getMessage()));
             }
         }
-        return left;
+        return problems;
     }
 }

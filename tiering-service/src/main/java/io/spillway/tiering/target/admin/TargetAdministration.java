@@ -62,15 +62,15 @@ import io.spillway.tiering.target.TargetRequest;
  * Adds, changes, describes and removes targets. The stored records and the owner marker resolve concurrent additions.
  */
 public final class TargetAdministration {
-    private static final String VERSIONS = "only S3 and B2 qualify: turn on the versioning of the S3 bucket, or leave out --layout native";
+    private static final String VERSIONING_REMEDY = "only S3 and B2 qualify: turn on the versioning of the S3 bucket, or leave out --layout native";
     /** The owner lookup starts with the probe, so it finishes soon after it or not at all. */
-    private static final Duration OWNER = Duration.ofSeconds(5);
+    private static final Duration OWNER_LOOKUP_TIMEOUT = Duration.ofSeconds(5);
 
     private final TargetRecords records;
     private final TargetProviders providers;
     private final OpenTargets open;
     private final TargetReferences use;
-    private final TargetPlaces places;
+    private final TargetRecognizer places;
     private final ClusterId cluster;
     private final AccountKeys keys;
     private final FormatLevels levels;
@@ -85,7 +85,7 @@ public final class TargetAdministration {
         this.providers = providers;
         this.open = open;
         this.use = use;
-        this.places = new TargetPlaces(records, open, use, cluster);
+        this.places = new TargetRecognizer(records, open, use, cluster);
         this.cluster = cluster;
         this.keys = keys;
     }
@@ -94,14 +94,14 @@ public final class TargetAdministration {
      * A target's description for display.
      *
      * @param owner its last known owner
-     * @param pace its rate limits, if any
+     * @param rateLimit its rate limits, if any
      * @param budget the usage of its daily and monthly budgets
      * @param rest why new moves are paused, if they are
      * @param use its usage since startup, if any
      * @param details how it is reached and verified, and warnings
      */
-    public record Described(TargetRecord record, String shownClass, String where, String owner, Optional<String> pace,
-            List<TargetBudget.Standing> budget, Optional<Targets.Rest> rest, Optional<OpenTargets.Use> use,
+    public record TargetDescription(TargetRecord record, String shownClass, String where, String owner, Optional<String> rateLimit,
+            List<TargetBudget.BudgetStatus> budget, Optional<Targets.MovePause> rest, Optional<OpenTargets.Use> use,
             List<String> details) {
         /** Returns whether new objects are encrypted. */
         public Encryption encryption() {
@@ -120,7 +120,7 @@ public final class TargetAdministration {
 
         /** Returns the limits of new packs. */
         public PackSize packs() {
-            return TargetRequest.packs(record.settings());
+            return TargetRequest.packSize(record.settings());
         }
 
         /** Whether it is another site's, and is only read from here. */
@@ -134,7 +134,7 @@ public final class TargetAdministration {
         }
 
         /** Describes the target's evacuation, if there is one. */
-        public Optional<String> emptied() {
+        public Optional<String> evacuationText() {
             return EvacuationSetting.of(record.settings()).map(evacuation -> "being emptied into " + evacuation.to()
                     + (evacuation.paused() ? ", paused" : ""));
         }
@@ -145,15 +145,15 @@ public final class TargetAdministration {
      *
      * @param recoveryKey to be shown to a person; only the first encrypted target has one
      */
-    public record Added(Described target, Optional<RecoveryKey> recoveryKey) {}
+    public record Added(TargetDescription target, Optional<RecoveryKey> recoveryKey) {}
 
     /** Returns all targets, sorted by name. */
-    public List<Described> list() {
-        return records.list().stream().map(this::described).toList();
+    public List<TargetDescription> list() {
+        return records.list().stream().map(this::describe).toList();
     }
 
-    public Optional<Described> find(String name) {
-        return records.find(name).map(this::described);
+    public Optional<TargetDescription> find(String name) {
+        return records.find(name).map(this::describe);
     }
 
     /**
@@ -188,10 +188,10 @@ public final class TargetAdministration {
         TargetProvider provider = providers.of(given.type());
         requireName(given);
         TargetRequest request = records.find(given.name()).filter(record -> record.kind().equals(given.type()))
-                .map(record -> given.over(record, provider)).orElse(given);
-        TargetRateLimit pace = TargetRateLimit
+                .map(record -> given.withDefaultsFrom(record, provider)).orElse(given);
+        TargetRateLimit rateLimit = TargetRateLimit
                 .of(records.find(given.name()).map(TargetRecord::settings).orElse(Map.of()))
-                .with(TargetRateLimit.among(wanted.settings()));
+                .withSettings(TargetRateLimit.extractSettings(wanted.settings()));
         use.requireFitClass(given.name(), request.setting(TargetOptions.CLASS).orElse(""));
         Layout layout = request.layout();
         Encryption encryption = request.encryption(provider.encryptsByDefault() ? Encryption.ON : Encryption.OFF);
@@ -203,17 +203,17 @@ public final class TargetAdministration {
         // Identify the location first, because discovery writes to it.
         String address = fingerprint(provider, request, place);
         String fingerprint = identify(provider, request, place, address);
-        Optional<TargetRecord> known = known(request, fingerprint);
+        Optional<TargetRecord> known = findExisting(request, fingerprint);
         Map<String, String> settings = new HashMap<>(
                 new TargetDiscovery(providers, levels).complete(request, place, known));
         request.setting(TargetOptions.CLASS).ifPresent(shown -> settings.putIfAbsent(TargetOptions.CLASS, shown));
         settings.put(TargetRequest.ENCRYPTION, encryption.toString());
         settings.put(TargetRequest.COMPRESSION, request.compression());
         settings.put(TargetOptions.LAYOUT, TargetRequest.text(layout));
-        settings.putAll(request.packs());
+        settings.putAll(request.packSettings());
         settings.put(TargetRequest.ACCOUNTS, accounts(given.name(), request.settings(),
                 records.find(given.name()).map(TargetRecord::settings).orElse(Map.of())));
-        settings.putAll(pace.settings());
+        settings.putAll(rateLimit.settings());
         boolean readOnly = TargetRequest.isReadOnly(request.settings());
         if (readOnly) {
             settings.put(TargetOptions.READ_ONLY, "on");
@@ -238,9 +238,9 @@ public final class TargetAdministration {
                 settings.put(TargetProviders.FINGERPRINT, fingerprint);
             }
             if (layout == Layout.NATIVE && store.capabilities().versions() == Versions.NONE) {
-                throw new TierException("--layout native needs a target that keeps versions; " + VERSIONS).forOption("layout");
+                throw new TierException("--layout native needs a target that keeps versions; " + VERSIONING_REMEDY).forOption("layout");
             }
-            Owner owner = readOnly ? ownerOfOthers(store, known) : claim(store, known);
+            Owner owner = readOnly ? ownerOfReadOnlyTarget(store, known) : claim(store, known);
             if (request.setting(TargetOptions.DETECT).isPresent()) {
                 // Restores and second sites read the dialect from the marker.
                 TargetOwnership.of(store).rewrite(owner);
@@ -250,14 +250,14 @@ public final class TargetAdministration {
                     request.credentials());
             // What the other site has encrypted is read with its keys.
             Optional<RecoveryKey> recovery = encryption == Encryption.ON && !readOnly
-                    ? keys.begin()
+                    ? keys.createRecoveryKeyIfAbsent()
                     : Optional.empty();
             records.put(record);
-            open.claimed(record.name(), owner);
+            open.recordOwner(record.name(), owner);
             if (!readOnly && known.filter(former -> !former.credentials().equals(record.credentials())).isPresent()) {
                 notes.addAll(probeNewCredentials(store));
             }
-            return new Added(described(record, notes), recovery);
+            return new Added(describe(record, notes), recovery);
         } catch (CloudException | ObjectStoreException e) {
             throw notSaved(request, String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
@@ -285,7 +285,7 @@ public final class TargetAdministration {
             throw known
                     .filter(record -> !request.setting(TargetOptions.PATH)
                             .equals(Optional.ofNullable(record.settings().get(TargetOptions.PATH))))
-                    .map(this::elsewhere).orElseGet(() -> new TierException(e));
+                    .map(this::locationChangeError).orElseGet(() -> new TierException(e));
         }
     }
 
@@ -324,7 +324,7 @@ public final class TargetAdministration {
                 + (records.find(request.name()).isPresent() ? "changed: " : "added: ") + reason, cause);
     }
 
-    private TierException elsewhere(TargetRecord known) {
+    private TierException locationChangeError(TargetRecord known) {
         return new TierException("target " + known.name() + " is " + providers.of(known).where(known.settings())
                 + ", and a target's location cannot change; add the new one under a name of its own");
     }
@@ -343,14 +343,14 @@ public final class TargetAdministration {
      * @param given the settings to change; {@code none} removes one
      * @throws TierException if the target does not exist or a setting is invalid
      */
-    public synchronized Described pace(String name, Map<String, String> given) throws TierException {
+    public synchronized TargetDescription setRateLimit(String name, Map<String, String> given) throws TierException {
         Target _ = target(name);
         TargetRecord record = records.find(name).orElseThrow();
         Map<String, String> settings = new HashMap<>(record.settings());
         TargetRateLimit former = TargetRateLimit.of(settings);
         settings.keySet().removeAll(former.settings().keySet());
-        settings.putAll(former.with(given).settings());
-        return described(put(record, settings));
+        settings.putAll(former.withSettings(given).settings());
+        return describe(put(record, settings));
     }
 
     /**
@@ -360,7 +360,7 @@ public final class TargetAdministration {
      * @param fewer the accounts to remove
      * @throws TierException if there is no such target or account
      */
-    public synchronized Described accounts(String name, Collection<String> more, Collection<String> fewer)
+    public synchronized TargetDescription accounts(String name, Collection<String> more, Collection<String> fewer)
             throws TierException {
         require(name);
         TargetRecord record = records.find(name).orElseThrow();
@@ -370,7 +370,7 @@ public final class TargetAdministration {
         named.removeAll(fewer);
         settings.put(TargetRequest.ACCOUNTS, String.join(",", named));
         settings.put(TargetRequest.ACCOUNTS, accounts(name, settings, record.settings()));
-        return described(put(record, settings));
+        return describe(put(record, settings));
     }
 
     /** Only newly added accounts must exist, because earlier ones may have been deleted. */
@@ -406,13 +406,13 @@ public final class TargetAdministration {
      *
      * @throws TierException if the target does not exist or the destination is unusable
      */
-    public synchronized void empty(String name, Optional<Evacuation> evacuation) throws TierException {
+    public synchronized void setEvacuation(String name, Optional<Evacuation> evacuation) throws TierException {
         require(name);
         if (evacuation.isPresent()) {
             String to = evacuation.get().to();
-            requireWay(name, to);
+            requireCanEvacuate(name, to);
             try {
-                target(to).ownership().prove();
+                target(to).ownership().verify();
             } catch (CloudException e) {
                 throw new TierException("target " + to + " cannot be used now: " + e.getMessage(), e);
             }
@@ -424,7 +424,7 @@ public final class TargetAdministration {
     }
 
     /** The targets that have an order to be evacuated. */
-    List<String> evacuated() {
+    List<String> evacuatingTargets() {
         return records.list().stream().filter(record -> EvacuationSetting.of(record.settings()).isPresent())
                 .map(TargetRecord::name).toList();
     }
@@ -434,7 +434,7 @@ public final class TargetAdministration {
      *
      * @throws TierException if it is not allowed
      */
-    synchronized void requireWay(String name, String to) throws TierException {
+    synchronized void requireCanEvacuate(String name, String to) throws TierException {
         require(to);
         if (to.equals(name)) {
             throw new TierException("target " + name + " cannot be emptied into itself; name another one");
@@ -442,10 +442,10 @@ public final class TargetAdministration {
         if (open.evacuation(to).isPresent()) {
             throw new TierException("target " + to + " is being emptied itself; name another one");
         }
-        requireNoneEmptiedInto(name);
+        requireNotEvacuationDestination(name);
     }
 
-    private void requireNoneEmptiedInto(String name) throws TierException {
+    private void requireNotEvacuationDestination(String name) throws TierException {
         for (TargetRecord record : records.list()) {
             if (EvacuationSetting.of(record.settings()).filter(into -> into.to().equals(name)).isPresent()) {
                 throw new TierException("target " + record.name() + " is being emptied into " + name
@@ -459,7 +459,7 @@ public final class TargetAdministration {
      *
      * @throws TierException if the target does not exist or cannot be claimed
      */
-    public synchronized Described takeOver(String name) throws TierException {
+    public synchronized TargetDescription takeOver(String name) throws TierException {
         require(name);
         TargetRecord record = records.find(name).orElseThrow();
         try {
@@ -481,10 +481,10 @@ public final class TargetAdministration {
                     record.credentials());
             records.put(ours);
             ownership.confirm(owner);
-            open.claimed(name, owner);
+            open.recordOwner(name, owner);
             warnings.addAll(new FormerOwners(target(name), cluster, use.candidates(), use.stream())
                     .warnings(open.keys(name).orElseThrow()));
-            return described(ours, warnings);
+            return describe(ours, warnings);
         } catch (CloudException | IOException | IllegalStateException e) {
             throw new TierException("target " + name + " was not taken over: " + e.getMessage(), e);
         }
@@ -506,7 +506,7 @@ public final class TargetAdministration {
         TargetRecord record = remove(name, use::of, () -> {});
         try {
             if (copies.isPresent()) {
-                withdraw(copies.get(), target, record);
+                removeKeys(copies.get(), target, record);
             }
         } catch (CloudException | IOException | TierException | ObjectStoreException e) {
             records.put(record);
@@ -515,28 +515,28 @@ public final class TargetAdministration {
         }
     }
 
-    private void withdraw(TargetKeys copies, Target target, TargetRecord record)
+    private void removeKeys(TargetKeys copies, Target target, TargetRecord record)
             throws CloudException, IOException, TierException, ObjectStoreException {
-        Optional<TargetKeys> twin = places.otherName(record.name(), record.settings(), target.store())
+        Optional<TargetKeys> twin = places.findAlias(record.name(), record.settings(), target.store())
                 .flatMap(open::keys);
         if (twin.isPresent()) {
             // A key file names its target, and may carry the name that is being removed.
-            twin.get().bringAll();
+            twin.get().syncAllKeys();
             return;
         }
         List<String> needed = new FormerOwners(target, cluster, use.candidates(), use.stream()).unknownBuckets();
         if (!needed.isEmpty()) {
             throw new TierException(needed.getFirst());
         }
-        copies.withdraw();
+        copies.deleteKnownKeys();
     }
 
     long arriving(String name) throws ObjectStoreException {
-        return use.arriving(name);
+        return use.countArriving(name);
     }
 
     boolean hasShredded() {
-        return !keys.destroyed().isEmpty();
+        return !keys.destroyedIds().isEmpty();
     }
 
     /** Whether nobody can read a remote object any more. */
@@ -545,9 +545,9 @@ public final class TargetAdministration {
     }
 
     /** Returns the garbage that awaits deletion in a target. */
-    public TargetReferences.Left left(String name) throws TierException, ObjectStoreException {
+    public TargetReferences.PendingGarbage pendingGarbage(String name) throws TierException, ObjectStoreException {
         require(name);
-        return use.left(name);
+        return use.pendingGarbage(name);
     }
 
     /**
@@ -556,29 +556,29 @@ public final class TargetAdministration {
      * @throws TierException as for {@link #remove(String)}
      */
     public synchronized void removeLost(String name) throws TierException, ObjectStoreException {
-        TargetRecord _ = remove(name, use::pointing, () -> use.giveUp(name, open));
+        TargetRecord _ = remove(name, use::liveReferences, () -> use.abandonGarbage(name, open));
     }
 
-    private interface Uses {
+    private interface ReferenceFinder {
         List<String> of(String target) throws ObjectStoreException;
     }
 
-    private interface GivingUp {
+    private interface Cleanup {
         void run() throws ObjectStoreException;
     }
 
-    private TargetRecord remove(String name, Uses uses, GivingUp rest) throws TierException, ObjectStoreException {
+    private TargetRecord remove(String name, ReferenceFinder uses, Cleanup cleanup) throws TierException, ObjectStoreException {
         require(name);
-        requireNoneEmptiedInto(name);
-        requireNone(name, uses);
+        requireNotEvacuationDestination(name);
+        requireUnreferenced(name, uses);
         // Do this while the record exists, so that an interrupted removal can be repeated.
-        rest.run();
+        cleanup.run();
         TargetRecord record = records.find(name).orElseThrow();
         records.remove(name);
         try {
             // A run may have planned a move there meanwhile; from now on none can.
-            requireNone(name, uses);
-            rest.run();
+            requireUnreferenced(name, uses);
+            cleanup.run();
             return record;
         } catch (TierException | ObjectStoreException | RuntimeException e) {
             records.put(record);
@@ -586,7 +586,7 @@ public final class TargetAdministration {
         }
     }
 
-    private static void requireNone(String name, Uses uses) throws TierException, ObjectStoreException {
+    private static void requireUnreferenced(String name, ReferenceFinder uses) throws TierException, ObjectStoreException {
         List<String> found = uses.of(name);
         if (!found.isEmpty()) {
             throw new TierException("target " + name + " is still needed: " + String.join("; ", found));
@@ -597,29 +597,29 @@ public final class TargetAdministration {
      * Probes a target and looks up its owner. The lookup has its own thread, so that a hung target cannot block the
      * report.
      *
-     * @param told is notified as each step ends
+     * @param listener is notified as each step ends
      * @throws TierException if there is no such target
      */
-    ProbeReport probe(String name, TargetProbe.Depth depth, Consumer<ProbeStep> told)
+    ProbeReport probe(String name, TargetProbe.Depth depth, Consumer<ProbeStep> listener)
             throws TierException, InterruptedException {
         Target target = target(name);
         Thread owner = Thread.ofPlatform().daemon().name("target-owner").start(() -> {
             try {
-                target.ownership().prove();
+                target.ownership().verify();
             } catch (CloudException _) {
                 // The probe's report or the displayed owner shows the problem.
             }
         });
         // The probe bypasses the rate limit, because throttling would look like a hang.
         TargetProbe probe = new TargetProbe(open.forProbe(name).orElseGet(target::store));
-        ProbeReport report = open.findReadOnly(name).isPresent() ? probe.runReading(told) : probe.run(depth, told);
-        boolean _ = owner.join(OWNER);
+        ProbeReport report = open.findReadOnly(name).isPresent() ? probe.runReadOnly(listener) : probe.run(depth, listener);
+        boolean _ = owner.join(OWNER_LOOKUP_TIMEOUT);
         return target.layout() == Layout.NATIVE
                 && report.capabilities().filter(can -> can.versions() == Versions.NONE).isPresent()
-                        ? report.with(new TargetFinding(TargetFinding.Severity.DANGER,
+                        ? report.withFinding(new TargetFinding(TargetFinding.Severity.DANGER,
                                 "objects are stored there under their own names, and a new one would replace"
                                         + " a former one, which backups still need",
-                                VERSIONS))
+                                VERSIONING_REMEDY))
                         : report;
     }
 
@@ -656,16 +656,16 @@ public final class TargetAdministration {
         }
         return open.find(name).or(() -> open.findReadOnly(name))
                 .orElseThrow(() -> new TierException("there is no target \"" + NamespaceName.local(name) + "\": "
-                        + Suggestion.among(NamespaceName.local(name), records.list().stream().map(TargetRecord::name)
+                        + Suggestion.remedyFor(NamespaceName.local(name), records.list().stream().map(TargetRecord::name)
                                 .filter(NamespaceName.of(name)::contains).map(NamespaceName::local).toList())));
     }
 
-    private Optional<TargetRecord> known(TargetRequest request, String fingerprint) throws TierException {
+    private Optional<TargetRecord> findExisting(TargetRequest request, String fingerprint) throws TierException {
         for (TargetRecord record : records.list()) {
             boolean sameName = record.name().equals(request.name());
             boolean samePlace = record.fingerprint().equals(fingerprint);
             if (sameName && !samePlace) {
-                throw elsewhere(record);
+                throw locationChangeError(record);
             }
             if (samePlace && !sameName) {
                 throw new TierException(
@@ -701,7 +701,7 @@ public final class TargetAdministration {
         return List.of();
     }
 
-    private Owner ownerOfOthers(CloudStore store, Optional<TargetRecord> known) throws CloudException, TierException {
+    private Owner ownerOfReadOnlyTarget(CloudStore store, Optional<TargetRecord> known) throws CloudException, TierException {
         Owner owner = TargetOwnership.of(store).owner().orElseThrow(() -> new TierException(
                 "it is not a target of a Spillway node yet; add it at the primary site first, or leave out --read-only").forOption("read-only"));
         if (owner.cluster().equals(cluster.value())
@@ -725,19 +725,19 @@ public final class TargetAdministration {
         return ours;
     }
 
-    private Described described(TargetRecord record) {
-        return described(record, List.of());
+    private TargetDescription describe(TargetRecord record) {
+        return describe(record, List.of());
     }
 
-    Described described(TargetRecord record, List<String> warnings) {
-        return new Described(record, OpenTargets.shownClass(record), providers.of(record).where(record.settings()),
-                open.owner(record), TargetRateLimit.of(record.settings()).text(), open.budget(record),
-                open.rest(record.name()),
+    TargetDescription describe(TargetRecord record, List<String> warnings) {
+        return new TargetDescription(record, OpenTargets.shownClass(record), providers.of(record).where(record.settings()),
+                open.describeOwner(record), TargetRateLimit.of(record.settings()).text(), open.budget(record),
+                open.movePause(record.name()),
                 open.use(record.name()), Stream.concat(providers.details(record).stream(), warnings.stream()).toList());
     }
 
-    public Optional<OpenTargets.Use> useInCluster(String name) {
-        return open.useInCluster(name);
+    public Optional<OpenTargets.Use> clusterUsage(String name) {
+        return open.clusterUsage(name);
     }
 
     public Timelines timelines() {

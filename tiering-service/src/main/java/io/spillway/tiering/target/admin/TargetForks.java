@@ -20,7 +20,7 @@ import io.spillway.tier.timeline.Timeline;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.target.OpenTargets;
 import io.spillway.tiering.target.TargetRequest;
-import io.spillway.tiering.target.admin.TargetAdministration.Described;
+import io.spillway.tiering.target.admin.TargetAdministration.TargetDescription;
 
 /** Resolves a split brain in which an appliance and its clone have written to the same targets. */
 public final class TargetForks {
@@ -32,7 +32,7 @@ public final class TargetForks {
      * @param taken the names of all targets that were taken over
      * @param outdated whether another copy had used them, and so may have deleted packs
      */
-    public record Takeover(Described target, List<String> taken, boolean outdated) {}
+    public record Takeover(TargetDescription target, List<String> taken, boolean outdated) {}
 
     public TargetForks(TargetRecords records, TargetAdministration administration, OpenTargets open) {
         this.records = records;
@@ -61,7 +61,7 @@ public final class TargetForks {
         if (outdated) {
             open.timelines().checkAll(namespace);
         }
-        Described target = administration.takeOver(name);
+        TargetDescription target = administration.takeOver(name);
         List<String> taken = new ArrayList<>(List.of(name));
         List<String> warnings = new ArrayList<>(warningsOf(target));
         for (String other : open.timelines().diverged()) {
@@ -77,21 +77,21 @@ public final class TargetForks {
             }
         }
         open.timelines().acceptMachine();
-        return new Takeover(administration.described(target.record(), warnings), taken, outdated);
+        return new Takeover(administration.describe(target.record(), warnings), taken, outdated);
     }
 
-    private static List<String> warningsOf(Described target) {
+    private static List<String> warningsOf(TargetDescription target) {
         return target.details().stream().filter(line -> line.startsWith("warning: ")).toList();
     }
 
     /** Makes all targets of a namespace read-only here, and leaves them to the other copy. */
-    public List<Described> detach(NamespaceName namespace) throws TierException {
+    public List<TargetDescription> detach(NamespaceName namespace) throws TierException {
         open.timelines().checkAll(namespace);
         if (!open.timelines().hasRival(namespace)) {
             throw new TierException("this appliance is the only writer of its targets, and detaching would end its"
                     + " backups; run this on the clone");
         }
-        List<Described> detached = new ArrayList<>();
+        List<TargetDescription> detached = new ArrayList<>();
         synchronized (administration) {
             List<String> diverged = open.timelines().diverged();
             // The diverged targets come last, because they keep the others fenced meanwhile.
@@ -101,7 +101,7 @@ public final class TargetForks {
                 Map<String, String> settings = new HashMap<>(record.settings());
                 settings.put(TargetOptions.READ_ONLY, "on");
                 settings.put(TargetRequest.DETACHED, "on");
-                detached.add(administration.described(administration.put(record, settings), withdrawDispute(name)));
+                detached.add(administration.describe(administration.put(record, settings), withdrawDispute(name)));
             }
         }
         if (detached.isEmpty()) {
@@ -145,7 +145,7 @@ public final class TargetForks {
                     .orElseThrow(() -> new TierException("target " + local + " has no abandoned branch \"" + name
                             + "\"; see: spillway backup branch list " + local));
             open.find(target).orElseThrow(() -> new TierException("this appliance only reads target " + local
-                    + "; delete the branch on the one that owns it")).ownership().prove();
+                    + "; delete the branch on the one that owns it")).ownership().verify();
             Optional<String> hold = open.timeline(target).flatMap(Timeline::deletionHold);
             if (hold.isPresent()) {
                 throw new TierException("branch " + name + " stays: " + hold.get());

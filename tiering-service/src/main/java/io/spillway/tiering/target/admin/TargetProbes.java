@@ -22,7 +22,7 @@ import io.spillway.tiering.target.LineSpeeds;
 /** Runs target probes in the background, and shows each step as it ends, even if the target hangs. */
 public final class TargetProbes {
     /** Callers poll promptly, so few probes need to be kept. */
-    private static final int REMEMBERED = 16;
+    private static final int MAX_PROBES = 16;
 
     private final TargetAdministration targets;
     private final TieringEngine engine;
@@ -32,7 +32,7 @@ public final class TargetProbes {
     private final Map<String, Probe> probes = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Probe> eldest) {
-            return size() > REMEMBERED;
+            return size() > MAX_PROBES;
         }
     };
 
@@ -65,8 +65,8 @@ public final class TargetProbes {
         Probe begun = new Probe(UUID.randomUUID().toString(), target, new CopyOnWriteArrayList<>(),
                 new CompletableFuture<>());
         synchronized (probes) {
-            if (probes.values().stream().filter(probe -> !probe.report().isDone()).count() >= REMEMBERED) {
-                throw new TierException(REMEMBERED + " probes are under way already; try again when one has ended");
+            if (probes.values().stream().filter(probe -> !probe.report().isDone()).count() >= MAX_PROBES) {
+                throw new TierException(MAX_PROBES + " probes are under way already; try again when one has ended");
             }
             probes.put(begun.id(), begun);
         }
@@ -82,9 +82,9 @@ public final class TargetProbes {
             }
             if (report.usable()) {
                 // Paused moves resume now instead of at the next health check.
-                engine.lookAtTargets();
+                engine.checkTargets();
             } else {
-                engine.lookAtTargetsSoon();
+                engine.scheduleTargetCheck();
             }
             probe.report().complete(report);
         } catch (Exception e) {
@@ -93,7 +93,7 @@ public final class TargetProbes {
     }
 
     private ProbeReport measure(Probe probe, TargetProbe line, ProbeReport before) throws TierException {
-        Optional<TargetAdministration.Described> target = targets.find(probe.target());
+        Optional<TargetAdministration.TargetDescription> target = targets.find(probe.target());
         List<LineSpeed> measured = new ArrayList<>();
         measuring.lock();
         try {

@@ -21,7 +21,7 @@ import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.Intent.Movement;
 import io.spillway.cluster.api.transition.RemoteObjects;
-import io.spillway.cluster.api.transition.RemoteObjects.Amount;
+import io.spillway.cluster.api.transition.RemoteObjects.RemoteUsage;
 import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
@@ -36,17 +36,17 @@ import io.spillway.tiering.policy.PolicyRegistry;
 /** Finds the policies, objects and open work that still refer to a target. */
 public record TargetReferences(PolicyRegistry policies, Candidates candidates, RemoteObjects remote,
         Transitions transitions, Garbage garbage, DirectoryStream stream) {
-    private static final int PAGE = 1000;
+    private static final int PAGE_SIZE = 1000;
     /** Finding one sampled object identifies a target, but a few may have been lost. */
-    private static final int SAMPLE = 8;
+    private static final int SAMPLE_SIZE = 8;
     /** Every garbage note is due by this instant. */
-    private static final Instant EVER = Instant.ofEpochMilli(Long.MAX_VALUE);
+    private static final Instant END_OF_TIME = Instant.ofEpochMilli(Long.MAX_VALUE);
 
     /** Describes everything that still needs the target, with counts and remedies. */
     List<String> of(String target) throws ObjectStoreException {
-        List<String> uses = pointing(target, false);
+        List<String> uses = liveReferences(target, false);
         AtomicLong notes = new AtomicLong();
-        eachNote(target, (_, note) -> notes.incrementAndGet());
+        forEachGarbageNote(target, (_, note) -> notes.incrementAndGet());
         if (notes.get() > 0) {
             uses.add(notes
                     + " deleted or recalled objects still have bytes there (they are removed after tier.garbage-grace;"
@@ -56,13 +56,13 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
     }
 
     /** Describes what still needs a lost target, ignoring garbage that awaits deletion. */
-    List<String> pointing(String target) throws ObjectStoreException {
-        return pointing(target, true);
+    List<String> liveReferences(String target) throws ObjectStoreException {
+        return liveReferences(target, true);
     }
 
-    private List<String> pointing(String target, boolean targetIsLost) throws ObjectStoreException {
+    private List<String> liveReferences(String target, boolean targetIsLost) throws ObjectStoreException {
         List<String> uses = new ArrayList<>();
-        policies.movingTo(target).forEach(policy -> uses.add("policy " + policy
+        policies.policiesUsing(target).forEach(policy -> uses.add("policy " + policy
                 + (protects(policy, target)
                         ? " protects its buckets there (change its \"protect\" first)"
                         : " has a rule that moves objects there (change the rule first)")));
@@ -70,9 +70,9 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
         long paired = 0;
         long moves = 0;
         for (Candidates.ContainerEntry container : KeptVersions.liveBuckets(candidates)) {
-            Map<String, Amount> stored;
+            Map<String, RemoteUsage> stored;
             try {
-                stored = remote.byTarget(container.ref());
+                stored = remote.usageByTarget(container.ref());
             } catch (ObjectStoreException.Damaged e) {
                 // A salvage reads the targets of the bucket's namespace, and the backups in those of the default one.
                 if ((container.name().namespace().contains(target) || NamespaceName.DEFAULT.contains(target))
@@ -81,14 +81,14 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
                 }
                 continue;
             }
-            for (Map.Entry<String, Amount> there : stored.entrySet()) {
+            for (Map.Entry<String, RemoteUsage> there : stored.entrySet()) {
                 if (there.getKey().equals(target)) {
                     objects += there.getValue().objects();
-                } else if (isIn(there.getKey(), target)) {
+                } else if (includesTarget(there.getKey(), target)) {
                     paired += there.getValue().objects();
                 }
             }
-            moves += moves(container.ref(), target);
+            moves += countOpenMoves(container.ref(), target);
         }
         DeletedHistory.in(target, candidates, remote).forEach(history -> uses.add(history.describe()));
         if (objects > 0) {
@@ -115,7 +115,7 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
 
     /** @throws TierException if the class would make protecting copies unreadable for hours */
     void requireFitClass(String target, String storageClass) throws TierException {
-        Optional<String> policy = policies.movingTo(target).stream().filter(name -> protects(name, target)).findFirst();
+        Optional<String> policy = policies.policiesUsing(target).stream().filter(name -> protects(name, target)).findFirst();
         if (policy.isPresent() && ObjectStat.isArchive(storageClass)) {
             throw new TierException("policy " + policy.get() + " protects its buckets to target " + target
                     + ", so its class cannot be an archive; add another target for " + storageClass);
@@ -127,12 +127,12 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
         List<RemoteObject> found = new ArrayList<>();
         for (Candidates.ContainerEntry container : KeptVersions.buckets(candidates)) {
             try {
-                for (var held = remote.page(container.ref(), 0, PAGE); !held.isEmpty(); held = remote
-                        .page(container.ref(), held.getLast().id(), PAGE)) {
-                    held.stream().filter(each -> each.versions() > 0 && isIn(each.object().target(), target))
+                for (var held = remote.page(container.ref(), 0, PAGE_SIZE); !held.isEmpty(); held = remote
+                        .page(container.ref(), held.getLast().id(), PAGE_SIZE)) {
+                    held.stream().filter(each -> each.versions() > 0 && includesTarget(each.object().target(), target))
                             .forEach(each -> found.add(each.object()));
-                    if (found.size() >= SAMPLE) {
-                        return found.subList(0, SAMPLE);
+                    if (found.size() >= SAMPLE_SIZE) {
+                        return found.subList(0, SAMPLE_SIZE);
                     }
                 }
             } catch (ObjectStoreException.Damaged _) {
@@ -143,16 +143,16 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
     }
 
     /** Objects whose upload to a target has begun and is not committed. */
-    long arriving(String target) throws ObjectStoreException {
+    long countArriving(String target) throws ObjectStoreException {
         long count = 0;
-        for (var buckets = transitions.containersWithOpenIntents(Optional.empty(), PAGE); !buckets
-                .isEmpty(); buckets = transitions.containersWithOpenIntents(Optional.of(buckets.getLast()), PAGE)) {
+        for (var buckets = transitions.containersWithOpenIntents(Optional.empty(), PAGE_SIZE); !buckets
+                .isEmpty(); buckets = transitions.containersWithOpenIntents(Optional.of(buckets.getLast()), PAGE_SIZE)) {
             for (ContainerRef bucket : buckets) {
-                for (var page = transitions.cohorts(bucket, 0, PAGE); !page.isEmpty(); page = transitions
-                        .cohorts(bucket, page.getLast().number(), PAGE)) {
+                for (var page = transitions.cohorts(bucket, 0, PAGE_SIZE); !page.isEmpty(); page = transitions
+                        .cohorts(bucket, page.getLast().number(), PAGE_SIZE)) {
                     count += page.stream()
                             .filter(cohort -> cohort.course().movement() instanceof Movement.Tier tier
-                                    && isIn(tier.target(), target) && isUnderWay(cohort.course().state()))
+                                    && includesTarget(tier.target(), target) && isUnderWay(cohort.course().state()))
                             .mapToLong(cohort -> cohort.intents()).sum();
                 }
             }
@@ -165,24 +165,24 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
                 || state instanceof TransitionState.Verified;
     }
 
-    private long moves(ContainerRef container, String target) throws ObjectStoreException {
+    private long countOpenMoves(ContainerRef container, String target) throws ObjectStoreException {
         long count = 0;
-        List<Intent> page = transitions.open(container, Optional.empty(), PAGE);
+        List<Intent> page = transitions.openIntents(container, Optional.empty(), PAGE_SIZE);
         while (!page.isEmpty()) {
             count += page.stream().filter(intent -> concerns(intent, target)).count();
-            page = transitions.open(container, Optional.of(page.getLast().id()), PAGE);
+            page = transitions.openIntents(container, Optional.of(page.getLast().id()), PAGE_SIZE);
         }
         return count;
     }
 
     private static boolean concerns(Intent intent, String target) {
-        return intent.movement() instanceof Movement.Tier tier && (isIn(tier.target(), target)
+        return intent.movement() instanceof Movement.Tier tier && (includesTarget(tier.target(), target)
                 || intent.state() instanceof Committed there
-                        && there.former().filter(former -> isIn(former.remote().target(), target)).isPresent());
+                        && there.former().filter(former -> includesTarget(former.remote().target(), target)).isPresent());
     }
 
     /** Whether a place is this target, or a pair that it belongs to. */
-    private static boolean isIn(String place, String target) {
+    private static boolean includesTarget(String place, String target) {
         return TargetRecords.members(place).contains(target);
     }
 
@@ -191,12 +191,12 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
      *
      * @param objects the number of remote objects, each of which may be a pack
      */
-    public record Left(long objects, long bytes) {}
+    public record PendingGarbage(long objects, long bytes) {}
 
-    Left left(String target) throws ObjectStoreException {
+    PendingGarbage pendingGarbage(String target) throws ObjectStoreException {
         // The map has one entry per pack or large object, which several notes may share.
         Map<String, Long> lengths = new HashMap<>();
-        eachNote(target, (_, note) -> {
+        forEachGarbageNote(target, (_, note) -> {
             switch (note) {
                 case GarbageNote.RemoteBytes bytes -> lengths.put(bytes.remote().key(), bytes.remote().length());
                 case GarbageNote.DeadBytes dead -> lengths.put(dead.remote().key(), dead.remote().length());
@@ -205,23 +205,23 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
                 }
             }
         });
-        return new Left(lengths.size(), lengths.values().stream().mapToLong(Long::longValue).sum());
+        return new PendingGarbage(lengths.size(), lengths.values().stream().mapToLong(Long::longValue).sum());
     }
 
     /** Abandons the garbage in a lost, unreferenced target. Mirrors in other targets are still deleted. */
-    void giveUp(String lost, Targets targets) throws ObjectStoreException {
-        eachNote(lost, (container, note) -> {
-            Optional<GarbageNote> other = otherCopy(note, lost, targets);
+    void abandonGarbage(String lost, Targets targets) throws ObjectStoreException {
+        forEachGarbageNote(lost, (container, note) -> {
+            Optional<GarbageNote> other = noteForOtherMirror(note, lost, targets);
             if (other.isPresent()) {
                 garbage.defer(container, other.get());
             } else {
-                garbage.settle(container, List.of(note.id()));
+                garbage.removeNotes(container, List.of(note.id()));
             }
         });
     }
 
     /** Returns a garbage note for only the surviving mirror, whatever generation repairs have given it. */
-    private static Optional<GarbageNote> otherCopy(GarbageNote note, String lost, Targets targets) {
+    private static Optional<GarbageNote> noteForOtherMirror(GarbageNote note, String lost, Targets targets) {
         return switch (note) {
             case GarbageNote.RemoteBytes bytes ->
                 attempt(note, bytes.remote().target(), bytes.remote().key(), lost, targets);
@@ -245,29 +245,29 @@ public record TargetReferences(PolicyRegistry policies, Candidates candidates, R
     }
 
     /** Visits the target's garbage notes, including those of deleted buckets. */
-    private void eachNote(String target, Visitor visitor) throws ObjectStoreException {
-        List<ContainerRef> containers = garbage.containersWithGarbage(EVER, Optional.empty(), PAGE);
+    private void forEachGarbageNote(String target, Visitor visitor) throws ObjectStoreException {
+        List<ContainerRef> containers = garbage.containersWithGarbage(END_OF_TIME, Optional.empty(), PAGE_SIZE);
         while (!containers.isEmpty()) {
             for (ContainerRef container : containers) {
-                List<GarbageNote> page = garbage.remoteDue(container, EVER, Optional.empty(), PAGE);
+                List<GarbageNote> page = garbage.dueRemoteNotes(container, END_OF_TIME, Optional.empty(), PAGE_SIZE);
                 while (!page.isEmpty()) {
                     for (GarbageNote note : page) {
-                        if (names(note, target)) {
+                        if (refersTo(note, target)) {
                             visitor.visit(container, note);
                         }
                     }
-                    page = garbage.remoteDue(container, EVER, Optional.of(page.getLast()), PAGE);
+                    page = garbage.dueRemoteNotes(container, END_OF_TIME, Optional.of(page.getLast()), PAGE_SIZE);
                 }
             }
-            containers = garbage.containersWithGarbage(EVER, Optional.of(containers.getLast()), PAGE);
+            containers = garbage.containersWithGarbage(END_OF_TIME, Optional.of(containers.getLast()), PAGE_SIZE);
         }
     }
 
-    private static boolean names(GarbageNote note, String target) {
+    private static boolean refersTo(GarbageNote note, String target) {
         return switch (note) {
-            case GarbageNote.RemoteBytes bytes -> isIn(bytes.remote().target(), target);
-            case GarbageNote.DeadBytes dead -> isIn(dead.remote().target(), target);
-            case GarbageNote.RemoteAttempt attempt -> isIn(attempt.target(), target);
+            case GarbageNote.RemoteBytes bytes -> includesTarget(bytes.remote().target(), target);
+            case GarbageNote.DeadBytes dead -> includesTarget(dead.remote().target(), target);
+            case GarbageNote.RemoteAttempt attempt -> includesTarget(attempt.target(), target);
             case GarbageNote.LocalChunks _,GarbageNote.ExpiredVersions _ -> false;
         };
     }

@@ -51,7 +51,7 @@ public final class TargetTables {
     }
 
     public List<StateTable> tables() {
-        return List.of(new Places(), new Logins());
+        return List.of(new SettingsTable(), new CredentialsTable());
     }
 
     /**
@@ -87,7 +87,7 @@ public final class TargetTables {
         return open.forProbe(target.name()).orElseThrow(() -> new TierException("it was removed meanwhile"));
     }
 
-    private Stream<TargetRecord> in(NamespaceName namespace) {
+    private Stream<TargetRecord> targetsIn(NamespaceName namespace) {
         return records.list().stream().filter(target -> namespace.contains(target.name()));
     }
 
@@ -110,7 +110,7 @@ public final class TargetTables {
                 credentials));
     }
 
-    private final class Places implements StateTable {
+    private final class SettingsTable implements StateTable {
         @Override
         public StateKind kind() {
             return StateKind.TARGETS;
@@ -118,17 +118,17 @@ public final class TargetTables {
 
         @Override
         public Map<String, String> read(NamespaceName namespace) {
-            return in(namespace).collect(Collectors.toMap(TargetRecord::name, target -> {
+            return targetsIn(namespace).collect(Collectors.toMap(TargetRecord::name, target -> {
                 Map<String, String> settings = new HashMap<>(target.settings());
                 settings.keySet().removeIf(key -> isLocal(target, key));
-                return Cbor.text(new Sent(target.kind(), target.fingerprint(), settings));
+                return Cbor.encodeBase64(new Sent(target.kind(), target.fingerprint(), settings));
             }));
         }
 
         @Override
         public void write(NamespaceName namespace, String id, Optional<String> value)
                 throws IOException, ObjectStoreException {
-            Optional<Sent> sent = value.map(text -> Cbor.parse(text, Sent.class));
+            Optional<Sent> sent = value.map(text -> Cbor.decodeBase64(text, Sent.class));
             synchronized (administration) {
                 Optional<TargetRecord> gone = records.find(id)
                         .filter(known -> !sent.map(Sent::fingerprint).equals(Optional.of(known.fingerprint())));
@@ -169,7 +169,7 @@ public final class TargetTables {
         /** Writes, reads and deletes an object of its own in each target. */
         @Override
         public List<String> drill(NamespaceName namespace) {
-            return in(namespace).flatMap(target -> problem(target)
+            return targetsIn(namespace).flatMap(target -> problem(target)
                     .map(problem -> "the secondary could not tier to target " + target.name() + ": " + problem)
                     .stream()).toList();
         }
@@ -197,7 +197,7 @@ public final class TargetTables {
         }
     }
 
-    private final class Logins implements StateTable {
+    private final class CredentialsTable implements StateTable {
         @Override
         public StateKind kind() {
             return StateKind.TARGET_CREDENTIALS;
@@ -206,15 +206,15 @@ public final class TargetTables {
         @Override
         public Map<String, String> read(NamespaceName namespace) {
             Map<String, String> logins = new HashMap<>();
-            in(namespace)
-                    .forEach(target -> login(target).ifPresent(login -> logins.put(target.name(), Cbor.text(login))));
+            targetsIn(namespace)
+                    .forEach(target -> login(target).ifPresent(login -> logins.put(target.name(), Cbor.encodeBase64(login))));
             return logins;
         }
 
         @Override
         public void write(NamespaceName namespace, String id, Optional<String> value)
                 throws IOException, ObjectStoreException {
-            Optional<Login> login = value.map(text -> Cbor.parse(text, Login.class));
+            Optional<Login> login = value.map(text -> Cbor.decodeBase64(text, Login.class));
             synchronized (administration) {
                 Optional<TargetRecord> known = records.find(id);
                 if (login.isPresent() && !known.map(TargetRecord::fingerprint).equals(login.map(Login::fingerprint))) {

@@ -13,7 +13,7 @@ import io.spillway.tiering.cost.inventory.Inventory.DateOrder;
 import io.spillway.tiering.cost.inventory.Inventory.Hints;
 import io.spillway.tiering.cost.inventory.Inventory.InventoryException;
 import io.spillway.tiering.cost.inventory.Inventory.Item;
-import io.spillway.tiering.cost.inventory.Inventory.Left;
+import io.spillway.tiering.cost.inventory.Inventory.ReadSummary;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,7 +70,7 @@ class InventoryFormsTest {
 
     @Test
     void findListsFoldersAndEscapesNames() throws Exception {
-        Left left = read("""
+        ReadSummary left = read("""
                   1001      4 drwxr-xr-x   2 anna     staff        4096 Mar 24  2019 .
                   1002   1208 -rw-r--r--   1 anna     staff     1234567 Mar 24  2019 ./Vertr\\303\\244ge/a,\\ b.pdf
                 """);
@@ -84,7 +84,7 @@ class InventoryFormsTest {
     @CsvSource({"UTF-8, true", "UTF-16LE, true", "UTF-16BE, true", "UTF-16LE, false", "UTF-32LE, true",
             "windows-1252, false"})
     void theEncodingIsFoundOut(String encoding, boolean marked) throws Exception {
-        Left left = read(
+        ReadSummary left = read(
                 ((marked ? "\ufeff" : "") + "key;size;modified\n" + KEY + ";5;2019-03-24\n")
                         .getBytes(Charset.forName(encoding)),
                 Hints.NONE);
@@ -179,7 +179,7 @@ class InventoryFormsTest {
 
     @Test
     void aFallbackColumnAndAnUnusedPrefixAreNamed() throws Exception {
-        Left left = read(
+        ReadSummary left = read(
                 "key,size,Created\n/mnt/a,5,24-12-01\n/mnt/b,5,202412010000\n".getBytes(StandardCharsets.UTF_8),
                 new Hints(Optional.empty(), Optional.of(DateOrder.YMD), Optional.of("/srv")));
 
@@ -187,11 +187,11 @@ class InventoryFormsTest {
         assertThat(items).hasSize(2).extracting(Item::modified).containsOnly(Instant.parse("2024-12-01T00:00:00Z"));
     }
 
-    private Left read(String text) throws Exception {
+    private ReadSummary read(String text) throws Exception {
         return read(text.getBytes(StandardCharsets.UTF_8), Hints.NONE);
     }
 
-    private Left read(byte[] bytes, Hints hints) throws Exception {
+    private ReadSummary read(byte[] bytes, Hints hints) throws Exception {
         return Inventory.read(Files.write(folder.resolve("list"), bytes), hints, items::add);
     }
 }

@@ -66,7 +66,7 @@ class InventoryTest {
 
         List<Item> listed = new ArrayList<>();
         assertThat(Inventory.read(manifest, Hints.NONE, listed::add))
-                .isEqualTo(new Inventory.Left(0, List.of(), 2, List.of(), false, true));
+                .isEqualTo(new Inventory.ReadSummary(0, List.of(), 2, List.of(), false, true));
         assertThat(listed).containsExactly(film);
         assertThat(items(rows)).containsExactly(film);
     }
@@ -105,7 +105,7 @@ class InventoryTest {
                 """);
         List<Item> listed = new ArrayList<>();
 
-        Inventory.Left left = Inventory.read(file, Hints.NONE, listed::add);
+        Inventory.ReadSummary left = Inventory.read(file, Hints.NONE, listed::add);
 
         assertThat(listed).extracting(Item::key).containsExactly("a");
         assertThat(left.unread()).isEqualTo(6);

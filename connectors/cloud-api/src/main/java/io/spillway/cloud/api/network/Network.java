@@ -29,7 +29,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public record Network(Route route, List<X509Certificate> authorities) {
     public static final Network DEFAULT = new Network(Route.SDK_DEFAULT, List.of());
 
-    private static volatile List<X509Certificate> everywhere = List.of();
+    private static volatile List<X509Certificate> globalAuthorities = List.of();
 
     public Network {
         authorities = List.copyOf(authorities);
@@ -74,13 +74,13 @@ public record Network(Route route, List<X509Certificate> authorities) {
 
     /** Adds authorities for all connections of this process that use the JVM's default or {@link #trustManagers}. Links between nodes use neither. */
     public static void trustEverywhere(List<X509Certificate> authorities) {
-        everywhere = List.copyOf(authorities);
+        globalAuthorities = List.copyOf(authorities);
         SSLContext.setDefault(DEFAULT.tls());
     }
 
     /** Whether a library's own default, the runtime's trust store, would miss an authority. */
     public boolean addsAuthorities() {
-        return !authorities.isEmpty() || !everywhere.isEmpty();
+        return !authorities.isEmpty() || !globalAuthorities.isEmpty();
     }
 
     public SSLContext tls() {
@@ -97,8 +97,8 @@ public record Network(Route route, List<X509Certificate> authorities) {
     public TrustManager[] trustManagers() {
         try {
             List<X509Certificate> all = new ArrayList<>(authorities);
-            all.addAll(everywhere);
-            for (TrustManager manager : trusting(null)) {
+            all.addAll(globalAuthorities);
+            for (TrustManager manager : trustManagersFor(null)) {
                 if (manager instanceof X509TrustManager runtime) {
                     all.addAll(List.of(runtime.getAcceptedIssuers()));
                 }
@@ -108,13 +108,13 @@ public record Network(Route route, List<X509Certificate> authorities) {
             for (int i = 0; i < all.size(); i++) {
                 store.setCertificateEntry("authority-" + i, all.get(i));
             }
-            return trusting(store);
+            return trustManagersFor(store);
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalStateException("the Java runtime's trust store cannot be read", e);
         }
     }
 
-    private static TrustManager[] trusting(@Nullable KeyStore store) throws GeneralSecurityException {
+    private static TrustManager[] trustManagersFor(@Nullable KeyStore store) throws GeneralSecurityException {
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         factory.init(store);
         return factory.getTrustManagers();

@@ -81,7 +81,7 @@ public sealed interface Route {
                 ? variable(environment, "no_proxy")
                 : properties.getProperty("http.nonProxyHosts", "");
         if (proxy.isBlank() || Stream.of(exempt.split("[,|\\s]+"))
-                .anyMatch(entry -> covers(entry, host) || isInRange(host, entry))) {
+                .anyMatch(entry -> matchesHost(entry, host) || isInRange(host, entry))) {
             return DIRECT;
         }
         try {
@@ -95,7 +95,7 @@ public sealed interface Route {
         return environment.getOrDefault(name, environment.getOrDefault(name.toUpperCase(Locale.ROOT), ""));
     }
 
-    private static boolean covers(String entry, String host) {
+    private static boolean matchesHost(String entry, String host) {
         String domain = entry.toLowerCase(Locale.ROOT).replaceFirst("^\\*?\\.", "").replaceFirst(":[0-9]+$", "");
         return domain.endsWith("*")
                 ? host.startsWith(domain.substring(0, domain.length() - 1))

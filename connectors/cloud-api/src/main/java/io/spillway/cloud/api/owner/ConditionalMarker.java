@@ -22,20 +22,20 @@ record ConditionalMarker(CloudStore store) implements OwnerMarker {
     @Override
     public Optional<Owner> read() throws CloudException {
         try {
-            Optional<Owner> newest = newest();
-            return newest.isPresent() ? newest : OwnerMarker.locked(store);
+            Optional<Owner> newest = readNewest();
+            return newest.isPresent() ? newest : OwnerMarker.readLockedOwner(store);
         } catch (CloudException.Refused e) {
-            return Optional.of(OwnerMarker.locked(store).orElseThrow(() -> e));
+            return Optional.of(OwnerMarker.readLockedOwner(store).orElseThrow(() -> e));
         }
     }
 
     /** Reads only the newest version, so that the owner notices tampering. */
     @Override
     public Optional<Owner> read(Owner expected) throws CloudException {
-        return newest();
+        return readNewest();
     }
 
-    private Optional<Owner> newest() throws CloudException {
+    private Optional<Owner> readNewest() throws CloudException {
         try {
             return Optional.of(OwnerMarker.decode(store, NEWEST));
         } catch (CloudException.NotFound _) {
@@ -46,21 +46,21 @@ record ConditionalMarker(CloudStore store) implements OwnerMarker {
     @Override
     public Owner write(Owner wanted, Optional<Owner> found) throws CloudException, IOException {
         try {
-            PutCondition condition = found.isPresent() ? ifStill(found.get()) : PutCondition.IF_ABSENT;
+            PutCondition condition = found.isPresent() ? ifOwnerUnchanged(found.get()) : PutCondition.IF_ABSENT;
             store.put(TargetOwnership.MARKER, new BytesSource(wanted.encode()), condition, new InMemoryUploadJournal());
             return wanted;
         } catch (CloudException.PreconditionFailed | CloudException.OutcomeUnknown e) {
             // Another cluster won or the response was lost, so the stored marker decides.
-            return newest().orElseThrow(() -> e);
+            return readNewest().orElseThrow(() -> e);
         }
     }
 
-    private PutCondition ifStill(Owner found) throws CloudException {
+    private PutCondition ifOwnerUnchanged(Owner found) throws CloudException {
         StoredObject stored;
         try {
             stored = store.stat(NEWEST);
         } catch (CloudException.NotFound e) {
-            if (OwnerMarker.locked(store).equals(Optional.of(found))) {
+            if (OwnerMarker.readLockedOwner(store).equals(Optional.of(found))) {
                 return PutCondition.IF_ABSENT;
             }
             throw e;
@@ -69,7 +69,7 @@ record ConditionalMarker(CloudStore store) implements OwnerMarker {
         try {
             now = OwnerMarker.decode(store, stored.ref().ref());
         } catch (CloudException.Refused e) {
-            now = OwnerMarker.locked(store).orElseThrow(() -> e);
+            now = OwnerMarker.readLockedOwner(store).orElseThrow(() -> e);
         }
         if (!now.equals(found)) {
             throw new CloudException.PreconditionFailed("the target has just been claimed by another cluster");

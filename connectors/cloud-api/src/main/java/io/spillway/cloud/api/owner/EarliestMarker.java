@@ -18,17 +18,17 @@ import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
  * considers itself the owner.
  */
 record EarliestMarker(CloudStore store) implements OwnerMarker {
-    private static final int PAGE = 1000;
+    private static final int PAGE_SIZE = 1000;
 
     @Override
     public Optional<Owner> read() throws CloudException {
         Optional<Owner> best = Optional.empty();
-        for (Listing.Item item : store.listAll(TargetOwnership.MARKER.value(), PAGE)) {
+        for (Listing.Item item : store.listAll(TargetOwnership.MARKER.value(), PAGE_SIZE)) {
             try {
-                best = better(best, item);
+                best = pickWinner(best, item);
             } catch (CloudException.Refused e) {
                 // Foreign bytes, which whoever has the credentials can write, must not hide a locked marker.
-                if (OwnerMarker.locked(store).isEmpty()) {
+                if (OwnerMarker.readLockedOwner(store).isEmpty()) {
                     throw e;
                 }
             }
@@ -52,7 +52,7 @@ record EarliestMarker(CloudStore store) implements OwnerMarker {
     }
 
     /** Versions are listed newest first, so among equal epochs the last one seen wins. */
-    private Optional<Owner> better(Optional<Owner> best, Listing.Item item) throws CloudException {
+    private Optional<Owner> pickWinner(Optional<Owner> best, Listing.Item item) throws CloudException {
         return switch (item) {
             case Listing.Stored stored when stored.key().equals(TargetOwnership.MARKER) -> {
                 Owner owner = OwnerMarker.decode(store, stored.ref().ref());

@@ -30,13 +30,13 @@ import io.spillway.line.pace.Backoff;
 record ExclusiveMarker(CloudStore store) implements OwnerMarker {
     private static final CloudKey CLAIMS = new CloudKey(TargetOwnership.MARKER + "-claims");
     /** A claim that is older by the target's own clock was left by a process that died. */
-    private static final Duration ABANDONED = Duration.ofMinutes(10);
+    private static final Duration CLAIM_EXPIRY = Duration.ofMinutes(10);
     /** A claimant gives up well before others consider its claim abandoned. */
-    private static final Duration HELD_AT_MOST = Duration.ofMinutes(2);
+    private static final Duration MAX_CLAIM_HOLD = Duration.ofMinutes(2);
     /** The jittered backoffs between these attempts add up to a few seconds. */
-    private static final int ATTEMPTS = 8;
+    private static final int MAX_ATTEMPTS = 8;
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), Duration.ofSeconds(10), 1);
-    private static final int PAGE = 1000;
+    private static final int PAGE_SIZE = 1000;
 
     @Override
     public Optional<Owner> read() throws CloudException {
@@ -45,29 +45,29 @@ record ExclusiveMarker(CloudStore store) implements OwnerMarker {
 
     @Override
     public Owner write(Owner wanted, Optional<Owner> found) throws CloudException, IOException {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-            Optional<Owner> owner = tryAlone(wanted, found);
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            Optional<Owner> owner = tryWriteExclusively(wanted, found);
             if (owner.isPresent()) {
                 return owner.get();
             }
             LockSupport.parkNanos(BACKOFF.after(attempt + 1).toNanos());
         }
         throw new CloudException.Unavailable("another appliance is claiming " + store.identity()
-                + ", or died while it did; try again in " + ABANDONED.toMinutes() + " minutes", ABANDONED);
+                + ", or died while it did; try again in " + CLAIM_EXPIRY.toMinutes() + " minutes", CLAIM_EXPIRY);
     }
 
     /** Returns the resulting owner; empty if another claim was present or ours took too long. */
-    private Optional<Owner> tryAlone(Owner wanted, Optional<Owner> found) throws CloudException, IOException {
+    private Optional<Owner> tryWriteExclusively(Owner wanted, Optional<Owner> found) throws CloudException, IOException {
         long begun = System.nanoTime();
         StoredObject claim = put(CLAIMS.child(UUID.randomUUID().toString()), wanted);
-        List<ExactRef> done = new ArrayList<>(List.of(claim.ref()));
+        List<ExactRef> toDelete = new ArrayList<>(List.of(claim.ref()));
         try {
-            boolean alone = isAlone(claim, done);
+            boolean alone = isOnlyClaim(claim, toDelete);
             Optional<Owner> now = read();
             if (now.isPresent() && !now.equals(found)) {
                 return now;
             }
-            if (!alone || System.nanoTime() - begun > HELD_AT_MOST.toNanos()) {
+            if (!alone || System.nanoTime() - begun > MAX_CLAIM_HOLD.toNanos()) {
                 return Optional.empty();
             }
             try {
@@ -78,24 +78,24 @@ record ExclusiveMarker(CloudStore store) implements OwnerMarker {
                     return Optional.of(wanted);
                 }
                 // The write may still arrive, so the claim stays and keeps rivals out.
-                done.remove(claim.ref());
+                toDelete.remove(claim.ref());
                 throw e;
             }
         } finally {
-            List<CloudRemover.Removal> _ = store.delete(done);
+            List<CloudRemover.Removal> _ = store.delete(toDelete);
         }
     }
 
     /** @param abandoned receives the expired claims, which the caller deletes */
-    private boolean isAlone(StoredObject claim, List<ExactRef> abandoned) throws CloudException {
-        List<Listing.Stored> claims = store.list(CLAIMS + "/", ListCursor.START, PAGE - 1).items().stream()
+    private boolean isOnlyClaim(StoredObject claim, List<ExactRef> abandoned) throws CloudException {
+        List<Listing.Stored> claims = store.list(CLAIMS + "/", ListCursor.START, PAGE_SIZE - 1).items().stream()
                 .filter(Listing.Stored.class::isInstance).map(Listing.Stored.class::cast).toList();
         Instant now = claims.stream().filter(one -> one.key().equals(claim.key())).findFirst()
                 .orElseThrow(() -> new CloudException.Refused("claiming " + store.identity(),
                         "it has neither conditional"
                                 + " writes nor versions, and its listings lag behind its writes; enable versioning on the bucket"))
                 .modified();
-        List<ExactRef> old = claims.stream().filter(one -> one.modified().isBefore(now.minus(ABANDONED)))
+        List<ExactRef> old = claims.stream().filter(one -> one.modified().isBefore(now.minus(CLAIM_EXPIRY)))
                 .map(Listing.Stored::ref).toList();
         abandoned.addAll(old);
         return claims.size() - old.size() == 1;

@@ -18,7 +18,7 @@ import io.spillway.cloud.api.TargetCapabilities;
 /** Reads and writes a target's owner marker, so that only one of several concurrent claimants wins. */
 sealed interface OwnerMarker permits ConditionalMarker, EarliestMarker, ExclusiveMarker {
     /** A valid marker has under 100 bytes, so longer objects need not be read in full. */
-    int MOST_BYTES = 4096;
+    int MAX_MARKER_BYTES = 4096;
 
     Optional<Owner> read() throws CloudException;
 
@@ -32,7 +32,7 @@ sealed interface OwnerMarker permits ConditionalMarker, EarliestMarker, Exclusiv
 
     static Owner decode(CloudReader store, CloudRef ref) throws CloudException {
         try (CloudContent content = store.open(ref, ReadRange.WHOLE)) {
-            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(MOST_BYTES, content.length()));
+            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(MAX_MARKER_BYTES, content.length()));
             int read = 0;
             while (bytes.hasRemaining() && read >= 0) {
                 read = content.read(bytes);
@@ -45,7 +45,7 @@ sealed interface OwnerMarker permits ConditionalMarker, EarliestMarker, Exclusiv
     }
 
     /** The newest version of the marker that is under object lock. */
-    static Optional<Owner> locked(CloudStore store) throws CloudException {
+    static Optional<Owner> readLockedOwner(CloudStore store) throws CloudException {
         TargetCapabilities can = store.capabilities();
         if (can.versions() == TargetCapabilities.Versions.KEPT
                 || can.locks() == TargetCapabilities.Locks.OUTLIVE_THEIR_KEY) {

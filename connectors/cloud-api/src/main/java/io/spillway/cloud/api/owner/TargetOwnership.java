@@ -49,7 +49,7 @@ public final class TargetOwnership {
         Optional<Owner> found = marker.read();
         Owner owner = found.isPresent() ? found.get() : marker.write(new Owner(cluster, 1), found);
         if (!owner.cluster().equals(cluster)) {
-            throw belongsTo(owner);
+            throw ownedByOtherError(owner);
         }
         return owner;
     }
@@ -63,7 +63,7 @@ public final class TargetOwnership {
         Owner wanted = new Owner(cluster, found.map(Owner::epoch).orElse(0L) + 1);
         Owner owner = marker.write(wanted, found);
         if (!owner.equals(wanted)) {
-            throw belongsTo(owner);
+            throw ownedByOtherError(owner);
         }
         return owner;
     }
@@ -85,7 +85,7 @@ public final class TargetOwnership {
                     + " them, or give them up: spillway target take-over NAME");
         }
         if (!owner.equals(expected)) {
-            throw belongsTo(owner);
+            throw ownedByOtherError(owner);
         }
     }
 
@@ -98,11 +98,11 @@ public final class TargetOwnership {
                 // A take-over came between. As the newest version, our marker would hide it from confirm().
                 Owner _ = marker.write(owner, Optional.of(owner));
             }
-            throw belongsTo(owner);
+            throw ownedByOtherError(owner);
         }
     }
 
-    private CloudException.Refused belongsTo(Owner owner) {
+    private CloudException.Refused ownedByOtherError(Owner owner) {
         return new CloudException.Refused("using " + store.identity(), "it belongs to cluster " + owner.cluster()
                 + " (epoch " + owner.epoch() + "); take another prefix, or, if that cluster is lost, take it over");
     }

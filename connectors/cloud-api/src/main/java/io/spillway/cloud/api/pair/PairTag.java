@@ -19,11 +19,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * {@code 239+t:9f0c:crc32c:01234567+v:4_z27:sha1/100000000:...}. The checksum identifies a mirror after a repair has
  * changed its generation.
  *
- * @param halves the first and second member's mirror; empty where one is missing
+ * @param mirrors the first and second member's mirror; empty where one is missing
  */
-public record PairTag(long length, List<Optional<Half>> halves) {
+public record PairTag(long length, List<Optional<MirrorTag>> mirrors) {
     private static final String NONE = "-";
-    private static final Pattern HALF = Pattern
+    private static final Pattern MIRROR_PATTERN = Pattern
             .compile("([vt]):([^:]+):(?:-|([a-z0-9]+)(?:/([1-9]\\d{0,17}))?:([0-9a-f]+))");
 
     /**
@@ -31,13 +31,13 @@ public record PairTag(long length, List<Optional<Half>> halves) {
      *
      * @param evidence its checksum; empty only for an object that another program wrote
      */
-    public record Half(Generation.Exact generation, Optional<Checksum> evidence) {
-        static Half of(StoredObject stored) {
-            return new Half(stored.ref().generation(), stored.evidence());
+    public record MirrorTag(Generation.Exact generation, Optional<Checksum> evidence) {
+        static MirrorTag of(StoredObject stored) {
+            return new MirrorTag(stored.ref().generation(), stored.evidence());
         }
 
         /** Whether these may be the same bytes, as far as their digests can be compared. */
-        boolean agreesWith(Half other) {
+        boolean agreesWith(MirrorTag other) {
             return evidence.isEmpty() || other.evidence.isEmpty()
                     || evidence.get().algorithm() != other.evidence.get().algorithm()
                     || !evidence.get().coverage().equals(other.evidence.get().coverage())
@@ -61,8 +61,8 @@ public record PairTag(long length, List<Optional<Half>> halves) {
             return URLEncoder.encode(id, UTF_8).replace("+", "%20");
         }
 
-        private static Half parse(String text) {
-            Matcher fields = HALF.matcher(text);
+        private static MirrorTag parse(String text) {
+            Matcher fields = MIRROR_PATTERN.matcher(text);
             if (!fields.matches()) {
                 throw new IllegalArgumentException(text);
             }
@@ -73,13 +73,13 @@ public record PairTag(long length, List<Optional<Half>> halves) {
                             ? Checksum.Coverage.WHOLE
                             : new Checksum.Coverage.Parts(Long.parseLong(fields.group(4))),
                     fields.group(5)));
-            return new Half(fields.group(1).equals("v") ? new Generation.Version(id) : new Generation.Tagged(id),
+            return new MirrorTag(fields.group(1).equals("v") ? new Generation.Version(id) : new Generation.Tagged(id),
                     evidence);
         }
     }
 
     public PairTag {
-        halves = List.copyOf(halves);
+        mirrors = List.copyOf(mirrors);
     }
 
     /** Parses a generation; empty if it is not a pair's tag. */
@@ -92,20 +92,20 @@ public record PairTag(long length, List<Optional<Half>> halves) {
         String[] parts = text.split("\\+", -1);
         try {
             return parts.length == 3
-                    ? Optional.of(new PairTag(Long.parseLong(parts[0]), List.of(half(parts[1]), half(parts[2]))))
+                    ? Optional.of(new PairTag(Long.parseLong(parts[0]), List.of(parseMirror(parts[1]), parseMirror(parts[2]))))
                     : Optional.empty();
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }
 
-    private static Optional<Half> half(String text) {
-        return text.equals(NONE) ? Optional.empty() : Optional.of(Half.parse(text));
+    private static Optional<MirrorTag> parseMirror(String text) {
+        return text.equals(NONE) ? Optional.empty() : Optional.of(MirrorTag.parse(text));
     }
 
     /** Returns the pair's checksum, preferring a CRC-32C because that covers the whole object. */
     Optional<Checksum> evidence() {
-        List<Checksum> known = halves.stream().flatMap(Optional::stream).flatMap(half -> half.evidence().stream())
+        List<Checksum> known = mirrors.stream().flatMap(Optional::stream).flatMap(half -> half.evidence().stream())
                 .toList();
         return known.stream().filter(digest -> digest.algorithm() == Checksum.Algorithm.CRC32C).findFirst()
                 .or(() -> known.stream().findFirst());
@@ -113,7 +113,7 @@ public record PairTag(long length, List<Optional<Half>> halves) {
 
     @Override
     public String toString() {
-        return length + "+" + halves.get(0).map(Half::text).orElse(NONE) + "+"
-                + halves.get(1).map(Half::text).orElse(NONE);
+        return length + "+" + mirrors.get(0).map(MirrorTag::text).orElse(NONE) + "+"
+                + mirrors.get(1).map(MirrorTag::text).orElse(NONE);
     }
 }

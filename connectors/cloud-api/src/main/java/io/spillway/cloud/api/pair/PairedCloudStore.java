@@ -33,7 +33,7 @@ import io.spillway.cloud.api.TargetIdentity;
 import io.spillway.cloud.api.UploadJournal;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cloud.api.UploadJournal.UploadId;
-import io.spillway.cloud.api.pair.PairTag.Half;
+import io.spillway.cloud.api.pair.PairTag.MirrorTag;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,13 +68,13 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
     public TargetCapabilities capabilities() throws CloudException {
         TargetCapabilities known = capabilities;
         if (known == null) {
-            known = both(members.getFirst().capabilities(), members.getLast().capabilities());
+            known = combineCapabilities(members.getFirst().capabilities(), members.getLast().capabilities());
             capabilities = known;
         }
         return known;
     }
 
-    private static TargetCapabilities both(TargetCapabilities first, TargetCapabilities second) {
+    private static TargetCapabilities combineCapabilities(TargetCapabilities first, TargetCapabilities second) {
         Set<PutCondition.Kind> conditions = EnumSet.copyOf(first.conditions());
         conditions.retainAll(second.conditions());
         // A compare-and-swap could succeed on one member and fail on the other.
@@ -82,8 +82,8 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         boolean again = first.evidence().stat() == StatEvidence.READ_AGAIN
                 || second.evidence().stat() == StatEvidence.READ_AGAIN;
         return new TargetCapabilities(Versions.NONE, conditions,
-                new Evidence(stronger(first.evidence().small(), second.evidence().small()),
-                        stronger(first.evidence().large(), second.evidence().large()),
+                new Evidence(preferCrc32c(first.evidence().small(), second.evidence().small()),
+                        preferCrc32c(first.evidence().large(), second.evidence().large()),
                         again ? StatEvidence.READ_AGAIN : StatEvidence.STORED),
                 first.parts().resumableFrom() <= second.parts().resumableFrom() ? first.parts() : second.parts(),
                 Math.min(first.maxObjectBytes(), second.maxObjectBytes()),
@@ -92,7 +92,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
     }
 
     /** Must make the same choice as {@link PairTag#evidence}. */
-    private static Checksum.Algorithm stronger(Checksum.Algorithm first, Checksum.Algorithm second) {
+    private static Checksum.Algorithm preferCrc32c(Checksum.Algorithm first, Checksum.Algorithm second) {
         return second == Checksum.Algorithm.CRC32C ? second : first;
     }
 
@@ -123,7 +123,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         List<StoredObject> stored = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
             CloudStore member = members.get(i);
-            Optional<StoredObject> there = resumed ? standing(member, key, source) : Optional.empty();
+            Optional<StoredObject> there = resumed ? findCompletedMirror(member, key, source) : Optional.empty();
             stored.add(there.isPresent()
                     ? there.get()
                     : put(member, key, source, condition, new MemberJournal(key, journal, open.get(i), recorded)));
@@ -131,7 +131,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         if (journal.find().isPresent()) {
             journal.clear();
         }
-        return PairedReader.joined(stored.getFirst(), stored.getLast());
+        return PairedReader.combineMirrors(stored.getFirst(), stored.getLast());
     }
 
     private static StoredObject put(CloudStore member, CloudKey key, CloudSource source, PutCondition condition,
@@ -139,12 +139,12 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         try {
             return member.put(key, source, condition, journal);
         } catch (CloudException | IOException e) {
-            journal.failed();
+            journal.onPutFailed();
             throw e;
         }
     }
 
-    private static Optional<StoredObject> standing(CloudStore member, CloudKey key, CloudSource source)
+    private static Optional<StoredObject> findCompletedMirror(CloudStore member, CloudKey key, CloudSource source)
             throws CloudException, IOException {
         try {
             StoredObject there = member.stat(CloudRef.newest(key));
@@ -185,7 +185,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         @Override
         public void record(UploadId upload) throws IOException {
             if (!recorded[0]) {
-                journal.record(new UploadId(key, PairedReader.UPLOAD));
+                journal.record(new UploadId(key, PairedReader.PAIR_UPLOAD_ID));
                 recorded[0] = true;
             }
             open = Optional.of(upload);
@@ -204,7 +204,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         }
 
         /** Clears the pair's journal if the member abandoned its upload, which then cannot be resumed. */
-        void failed() throws IOException {
+        void onPutFailed() throws IOException {
             if (cleared) {
                 journal.clear();
             }
@@ -239,7 +239,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         }
         Removal result = new Removal.Gone(ref);
         for (int i = 0; i < members.size(); i++) {
-            Optional<Half> half = tag.get().halves().get(i);
+            Optional<MirrorTag> half = tag.get().mirrors().get(i);
             if (half.isPresent()) {
                 Optional<CloudException> failure = delete(members.get(i), ref.key(), tag.get().length(), half.get());
                 result = failure.<Removal>map(why -> new Removal.Failed(ref, why)).orElse(result);
@@ -249,7 +249,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
     }
 
     /** Deletes a member's mirror, and identical generations left by a repair or an old backup's pointer. */
-    private static Optional<CloudException> delete(CloudStore member, CloudKey key, long length, Half half) {
+    private static Optional<CloudException> delete(CloudStore member, CloudKey key, long length, MirrorTag half) {
         try {
             boolean versions = member.capabilities().versions() == Versions.KEPT
                     || member.capabilities().locks() == Locks.OUTLIVE_THEIR_KEY;
@@ -262,7 +262,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
                                 : Optional.empty();
                 boolean replaced = failure.filter(CloudException.PreconditionFailed.class::isInstance).isPresent();
                 next = replaced || (versions && failure.isEmpty())
-                        ? newest(member, key, length, half).filter(ref -> !ref.equals(removed))
+                        ? findNewestMatching(member, key, length, half).filter(ref -> !ref.equals(removed))
                         : Optional.empty();
                 if (failure.isPresent() && next.isEmpty()) {
                     return failure;
@@ -274,11 +274,11 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         }
     }
 
-    private static Optional<ExactRef> newest(CloudStore member, CloudKey key, long length, Half half)
+    private static Optional<ExactRef> findNewestMatching(CloudStore member, CloudKey key, long length, MirrorTag half)
             throws CloudException {
         try {
             StoredObject newest = member.recorded(CloudRef.newest(key));
-            return half.evidence().isPresent() && PairedReader.isCopy(newest, length, half)
+            return half.evidence().isPresent() && PairedReader.matchesMirror(newest, length, half)
                     ? Optional.of(newest.ref())
                     : Optional.empty();
         } catch (CloudException.NotFound | CloudException.Corrupt _) {
@@ -288,7 +288,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
 
     @Override
     public void cancel(UploadId upload) throws CloudException {
-        if (upload.id().equals(PairedReader.UPLOAD)) {
+        if (upload.id().equals(PairedReader.PAIR_UPLOAD_ID)) {
             for (CloudStore member : members) {
                 for (UploadId open : uploads(member, upload.key())) {
                     member.cancel(open);
@@ -298,8 +298,8 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
     }
 
     /** A member's mirror with its current restore state. */
-    private record Copy(CloudStore member, ExactRef ref, Readable readable) {
-        int nearness() {
+    private record Mirror(CloudStore member, ExactRef ref, Readable readable) {
+        int readinessRank() {
             return switch (readable) {
                 case Readable.Always _ -> 3;
                 case Readable.Until _ -> 2;
@@ -310,42 +310,42 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
     }
 
     /** Returns the existing mirrors, the soonest readable first. Fails only if both members do. */
-    private List<Copy> copies(ExactRef ref) throws CloudException {
+    private List<Mirror> findMirrors(ExactRef ref) throws CloudException {
         PairTag tag = PairTag.of(ref.generation())
                 .orElseThrow(() -> new CloudException.NotFound("\"" + ref.key() + "\" is not an object of a pair"));
-        List<Copy> copies = new ArrayList<>();
+        List<Mirror> copies = new ArrayList<>();
         CloudException failure = new CloudException.NotFound("\"" + ref.key() + "\" is in neither target of the pair");
         for (int i = 0; i < members.size(); i++) {
             CloudStore member = members.get(i);
-            Optional<Half> half = tag.halves().get(i);
+            Optional<MirrorTag> half = tag.mirrors().get(i);
             if (half.isPresent()) {
                 try {
-                    ExactRef there = PairedReader.copy(member::recorded, ref.key(), tag.length(), half.get())
+                    ExactRef there = PairedReader.findMirror(member::recorded, ref.key(), tag.length(), half.get())
                             .ref();
-                    copies.add(new Copy(member, there, member.readable(there)));
+                    copies.add(new Mirror(member, there, member.readable(there)));
                 } catch (CloudException e) {
-                    failure = PairedReader.worthMore(failure, e);
+                    failure = PairedReader.moreRecoverable(failure, e);
                 }
             }
         }
         if (copies.isEmpty()) {
             throw failure;
         }
-        copies.sort(Comparator.comparingInt(Copy::nearness).reversed());
+        copies.sort(Comparator.comparingInt(Mirror::readinessRank).reversed());
         return copies;
     }
 
     /** Returns the state of the mirror that is readable soonest. */
     @Override
     public Readable readable(ExactRef ref) throws CloudException {
-        return copies(ref).getFirst().readable();
+        return findMirrors(ref).getFirst().readable();
     }
 
     /** Restores one mirror, trying the other member if the first refuses. */
     @Override
     public void restore(ExactRef ref, int days, Speed speed) throws CloudException {
         CloudException failure = null;
-        for (Copy copy : copies(ref)) {
+        for (Mirror copy : findMirrors(ref)) {
             if (!(copy.readable() instanceof Readable.Always)) {
                 try {
                     copy.member().restore(copy.ref(), days, speed);
@@ -362,12 +362,12 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
 
     /** Opens a mirror's stored bytes as the source of a repair. */
     @FunctionalInterface
-    public interface Opening {
+    public interface MirrorOpener {
         CloudSource open(CloudReader target, CloudRef object, long length, String crc32c) throws CloudException;
     }
 
     /** Reconstructs the object when neither mirror is intact. */
-    private interface Mending {
+    private interface Reconstructor {
         CloudSource source(PairTag tag) throws CloudException, IOException;
     }
 
@@ -381,7 +381,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
      * @throws CloudException if the object is unrecoverable or a target is unavailable
      */
     public boolean repair(ExactRef ref, String crc32c) throws CloudException, IOException {
-        return repair(ref, crc32c, StoredSource::new, tag -> mended(ref.key(), tag, crc32c));
+        return repair(ref, crc32c, StoredSource::new, tag -> reconstruct(ref.key(), tag, crc32c));
     }
 
     /**
@@ -389,23 +389,23 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
      *
      * @param authentic returns only authenticated bytes, from either mirror if given a pair
      */
-    public boolean repair(ExactRef ref, String crc32c, Opening authentic) throws CloudException, IOException {
+    public boolean repair(ExactRef ref, String crc32c, MirrorOpener authentic) throws CloudException, IOException {
         return repair(ref, crc32c, authentic, tag -> authentic.open(reader, ref.ref(), tag.length(), crc32c));
     }
 
-    private boolean repair(ExactRef ref, String crc32c, Opening opening, Mending mending)
+    private boolean repair(ExactRef ref, String crc32c, MirrorOpener opening, Reconstructor reconstructor)
             throws CloudException, IOException {
         PairTag tag = PairTag.of(ref.generation())
                 .orElseThrow(() -> new CloudException.NotFound("\"" + ref.key() + "\" is not an object of a pair"));
-        Optional<StoredObject> first = whole(0, ref.key(), tag, crc32c, opening);
-        Optional<StoredObject> second = whole(1, ref.key(), tag, crc32c, opening);
+        Optional<StoredObject> first = findIntactMirror(0, ref.key(), tag, crc32c, opening);
+        Optional<StoredObject> second = findIntactMirror(1, ref.key(), tag, crc32c, opening);
         if (first.isPresent() && second.isPresent()) {
             return false;
         }
         if (first.isEmpty() && second.isEmpty()) {
-            StoredObject mended = write(members.getFirst(), ref.key(), mending.source(tag));
-            StoredObject _ = write(members.getLast(), ref.key(),
-                    opening.open(members.getFirst(), mended.ref().ref(), tag.length(), crc32c));
+            StoredObject repaired = rewriteMirror(members.getFirst(), ref.key(), reconstructor.source(tag));
+            StoredObject _ = rewriteMirror(members.getLast(), ref.key(),
+                    opening.open(members.getFirst(), repaired.ref().ref(), tag.length(), crc32c));
             return true;
         }
         StoredObject copy = first.or(() -> second).orElseThrow();
@@ -413,7 +413,7 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         if (!canRead(good, copy)) {
             throw new CloudException.Archived("copying \"" + ref.key() + "\" from " + good.identity());
         }
-        StoredObject _ = write(members.get(first.isPresent() ? 1 : 0), ref.key(),
+        StoredObject _ = rewriteMirror(members.get(first.isPresent() ? 1 : 0), ref.key(),
                 opening.open(good, copy.ref().ref(), copy.length(), crc32c));
         return true;
     }
@@ -425,21 +425,21 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         };
     }
 
-    private CloudSource mended(CloudKey key, PairTag tag, String crc32c) throws CloudException, IOException {
+    private CloudSource reconstruct(CloudKey key, PairTag tag, String crc32c) throws CloudException, IOException {
         List<StoredSource> copies = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
             CloudStore member = members.get(i);
-            Half half = tag.halves().get(i).orElseThrow(() -> lost(key));
+            MirrorTag half = tag.mirrors().get(i).orElseThrow(() -> bothMirrorsLost(key));
             try {
                 copies.add(new StoredSource(member,
-                        PairedReader.copy(member::recorded, key, tag.length(), half).ref().ref(), tag.length(),
+                        PairedReader.findMirror(member::recorded, key, tag.length(), half).ref().ref(), tag.length(),
                         crc32c));
             } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt _) {
-                throw lost(key);
+                throw bothMirrorsLost(key);
             }
         }
         try {
-            return MendedSource.of(copies.getFirst(), copies.getLast()).orElseThrow(() -> lost(key));
+            return ReconstructedSource.of(copies.getFirst(), copies.getLast()).orElseThrow(() -> bothMirrorsLost(key));
         } catch (IOException e) {
             if (e.getCause() instanceof CloudException cause) {
                 throw cause;
@@ -448,20 +448,20 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         }
     }
 
-    private static CloudException lost(CloudKey key) {
+    private static CloudException bothMirrorsLost(CloudKey key) {
         return new CloudException.Corrupt("\"" + key + "\" is missing or damaged in both targets of the pair");
     }
 
     /** Returns a member's mirror if it is intact. An archived mirror is judged by its stored checksum. */
-    private Optional<StoredObject> whole(int index, CloudKey key, PairTag tag, String crc32c, Opening opening)
+    private Optional<StoredObject> findIntactMirror(int index, CloudKey key, PairTag tag, String crc32c, MirrorOpener opening)
             throws CloudException, IOException {
-        Optional<Half> half = tag.halves().get(index);
+        Optional<MirrorTag> half = tag.mirrors().get(index);
         if (half.isEmpty()) {
             return Optional.empty();
         }
         CloudStore member = members.get(index);
         try {
-            StoredObject copy = PairedReader.copy(member::recorded, key, tag.length(), half.get());
+            StoredObject copy = PairedReader.findMirror(member::recorded, key, tag.length(), half.get());
             LastByte.require(member::open, copy.ref().ref(), copy.length());
             Checksum wanted = Checksum.crc32c(crc32c);
             return !canRead(member, copy) || ChecksumCalculation
@@ -471,14 +471,14 @@ public final class PairedCloudStore extends ForwardingCloudReader implements Clo
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt _) {
             return Optional.empty();
         } catch (IOException e) {
-            if (e.getCause() instanceof CloudException cause && !PairedReader.isDefinite(cause)) {
+            if (e.getCause() instanceof CloudException cause && !PairedReader.isMissingOrCorrupt(cause)) {
                 throw cause;
             }
             return Optional.empty();
         }
     }
 
-    private static StoredObject write(CloudStore broken, CloudKey key, CloudSource copy)
+    private static StoredObject rewriteMirror(CloudStore broken, CloudKey key, CloudSource copy)
             throws CloudException, IOException {
         InMemoryUploadJournal upload = new InMemoryUploadJournal();
         try {

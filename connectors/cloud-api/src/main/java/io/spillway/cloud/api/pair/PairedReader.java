@@ -23,7 +23,7 @@ import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cloud.api.StoredObject;
 import io.spillway.cloud.api.UploadJournal.UploadId;
-import io.spillway.cloud.api.pair.PairTag.Half;
+import io.spillway.cloud.api.pair.PairTag.MirrorTag;
 import io.spillway.cloud.api.timeout.TimeLimitedContent;
 import io.spillway.line.Line;
 import io.spillway.line.timeout.CallTimeout;
@@ -35,96 +35,96 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PairedReader implements CloudReader {
     /** The placeholder ID of every upload to a pair. The members' real IDs are found by key. */
-    static final String UPLOAD = "both";
+    static final String PAIR_UPLOAD_ID = "both";
 
     /** Even a distant target responds sooner, and a needless failover costs only one request. */
-    private static final Duration SILENT = Duration.ofSeconds(5);
+    private static final Duration FAILOVER_TIMEOUT = Duration.ofSeconds(5);
 
     private final List<Member> members;
-    private final Damage damage;
+    private final DamageListener damageListener;
 
     /** Is notified when a read finds a mirror missing or corrupt. */
-    public interface Damage {
+    public interface DamageListener {
         /** @param member 0 for the first, 1 for the second */
-        void found(int member, CloudKey key);
+        void onDamagedMirror(int member, CloudKey key);
     }
 
     /** Tracks a member's latency and outages, for all readers of the pair. */
-    private static final class Distance {
+    private static final class MemberHealth {
         /** A failed member is tried last for this long, because each request to it may time out. */
-        private static final long AWAY = Duration.ofMinutes(1).toNanos();
+        private static final long OFFLINE_NANOS = Duration.ofMinutes(1).toNanos();
         /**
          * During an outage shorter than this, readers wait instead of starting an hours-long restore of the other
          * mirror.
          */
-        private static final long BRIEF = Duration.ofMinutes(10).toNanos();
+        private static final long SHORT_OUTAGE_NANOS = Duration.ofMinutes(10).toNanos();
 
         private final LongSupplier time;
         private final CallTimeout timeout;
-        private final AtomicLong nanos = new AtomicLong();
-        private final AtomicLong awayUntil;
-        private final AtomicReference<Optional<Long>> awaySince = new AtomicReference<>(Optional.empty());
+        private final AtomicLong latencyNanos = new AtomicLong();
+        private final AtomicLong offlineUntil;
+        private final AtomicReference<Optional<Long>> offlineSince = new AtomicReference<>(Optional.empty());
 
-        Distance(LongSupplier time, Duration silent) {
+        MemberHealth(LongSupplier time, Duration silent) {
             this.timeout = new CallTimeout(silent);
             this.time = time;
-            this.awayUntil = new AtomicLong(time.getAsLong());
+            this.offlineUntil = new AtomicLong(time.getAsLong());
         }
 
-        boolean isNearerThan(Distance other) {
-            return isAway() == other.isAway() ? nanos.get() <= other.nanos.get() : other.isAway();
+        boolean isPreferredTo(MemberHealth other) {
+            return isOffline() == other.isOffline() ? latencyNanos.get() <= other.latencyNanos.get() : other.isOffline();
         }
 
-        private boolean isAway() {
-            return timeout.hasLeftBehind() || time.getAsLong() - awayUntil.get() < 0;
+        private boolean isOffline() {
+            return timeout.hasAbandonedCalls() || time.getAsLong() - offlineUntil.get() < 0;
         }
 
-        boolean isBrieflyAway() {
-            return awaySince.get().filter(since -> time.getAsLong() - since < BRIEF).isPresent();
+        boolean isInShortOutage() {
+            return offlineSince.get().filter(since -> time.getAsLong() - since < SHORT_OUTAGE_NANOS).isPresent();
         }
 
-        void answered(long took) {
-            nanos.updateAndGet(known -> known == 0 ? took : (7 * known + took) / 8);
-            awayUntil.set(time.getAsLong());
-            awaySince.set(Optional.empty());
+        void recordLatency(long took) {
+            latencyNanos.updateAndGet(known -> known == 0 ? took : (7 * known + took) / 8);
+            offlineUntil.set(time.getAsLong());
+            offlineSince.set(Optional.empty());
         }
 
         /** Lowers the unused member's latency estimate, so that it is tried again after a few hundred reads. */
-        void passedOver() {
-            nanos.updateAndGet(known -> known - (known >> 7));
+        void decayLatency() {
+            latencyNanos.updateAndGet(known -> known - (known >> 7));
         }
 
-        void stayAway() {
-            awayUntil.set(time.getAsLong() + AWAY);
+        void markOffline() {
+            offlineUntil.set(time.getAsLong() + OFFLINE_NANOS);
         }
 
-        void failed(CloudException why) {
-            if (!isDefinite(why)) {
+        void recordFailure(CloudException why) {
+            if (!isMissingOrCorrupt(why)) {
                 long now = time.getAsLong();
-                stayAway();
+                markOffline();
                 if (why instanceof CloudException.Unavailable) {
-                    awaySince.updateAndGet(since -> since.or(() -> Optional.of(now)));
+                    offlineSince.updateAndGet(since -> since.or(() -> Optional.of(now)));
                 }
             }
         }
     }
 
     /** @param index the position of the member's mirror in a {@link PairTag} */
-    private record Member(int index, CloudReader reader, Distance distance) {}
+    private record Member(int index, CloudReader reader, MemberHealth health) {}
 
     public PairedReader(CloudReader first, CloudReader second) {
-        this(first, second, System::nanoTime, SILENT);
+        this(first, second, System::nanoTime, FAILOVER_TIMEOUT);
     }
 
     PairedReader(CloudReader first, CloudReader second, LongSupplier time, Duration silent) {
-        this(List.of(new Member(0, first, new Distance(time, silent)),
-                new Member(1, second, new Distance(time, silent))),
+        this(List.of(new Member(0, first, new MemberHealth(time, silent)),
+                new Member(1, second, new MemberHealth(time, silent))),
                 (_, _) -> {});
     }
 
-    private PairedReader(List<Member> members, Damage damage) {
+    private PairedReader(List<Member> members, DamageListener damageListener) {
         this.members = members;
-        this.damage = damage;
+        this.damageListener = damageListener;
     }
 
     /** Returns the network line of the first member that has one. */
@@ -133,12 +133,12 @@ public final class PairedReader implements CloudReader {
         return members.stream().flatMap(member -> member.reader().line().stream()).findFirst();
     }
 
-    public PairedReader telling(Damage listener) {
+    public PairedReader withDamageListener(DamageListener listener) {
         return new PairedReader(members, listener);
     }
 
     /** Whether the error concerns the object itself, and not the target's availability. */
-    static boolean isDefinite(CloudException why) {
+    static boolean isMissingOrCorrupt(CloudException why) {
         return why instanceof CloudException.NotFound || why instanceof CloudException.PreconditionFailed
                 || why instanceof CloudException.Corrupt;
     }
@@ -147,106 +147,106 @@ public final class PairedReader implements CloudReader {
      * Chooses the error to report when both members fail. Archived ranks first because the data can be restored, then
      * unavailable because it may still exist, then missing or corrupt.
      */
-    static CloudException worthMore(CloudException first, CloudException second) {
-        return hope(second) > hope(first) ? second : first;
+    static CloudException moreRecoverable(CloudException first, CloudException second) {
+        return recoverabilityRank(second) > recoverabilityRank(first) ? second : first;
     }
 
-    private static int hope(CloudException why) {
-        return why instanceof CloudException.Archived ? 2 : isDefinite(why) ? 0 : 1;
+    private static int recoverabilityRank(CloudException why) {
+        return why instanceof CloudException.Archived ? 2 : isMissingOrCorrupt(why) ? 0 : 1;
     }
 
     @Override
     public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
         CloudRef exact = ref.generation() instanceof Generation.Newest ? stat(ref).ref().ref() : ref;
-        return new PairedContent(new Ways(exact.key(), tag(exact)), range);
+        return new PairedContent(new ReadCandidates(exact.key(), tag(exact)), range);
     }
 
     /** A member to read from, either by the original generation or by one that a repair wrote. */
-    private record Way(Member member, boolean asPut) {}
+    private record ReadCandidate(Member member, boolean originalGeneration) {}
 
     /** The remaining candidates for reading an object, best first. */
-    private final class Ways {
+    private final class ReadCandidates {
         /** Each failover costs a request, so a member that keeps failing is dropped. */
-        private static final int CHANGES = 16;
+        private static final int MAX_FAILOVERS = 16;
 
         private final CloudKey key;
         private final PairTag tag;
-        private final Deque<Way> left = new ArrayDeque<>();
+        private final Deque<ReadCandidate> remaining = new ArrayDeque<>();
         private @Nullable CloudException failure;
         /** The error of a member whose outage has only just begun. */
-        private @Nullable CloudException brief;
-        private @Nullable Way taken;
-        private int changes;
+        private @Nullable CloudException shortOutageError;
+        private @Nullable ReadCandidate current;
+        private int failovers;
         /** After one timeout the read waits without a limit, because both members may just be slow. */
-        private boolean patient;
+        private boolean timeoutDisabled;
 
-        Ways(CloudKey key, PairTag tag) {
+        ReadCandidates(CloudKey key, PairTag tag) {
             this.key = key;
             this.tag = tag;
             Member first = members.getFirst();
             Member second = members.getLast();
-            boolean inOrder = first.distance().isNearerThan(second.distance());
-            (inOrder ? second : first).distance().passedOver();
-            left.add(new Way(inOrder ? first : second, true));
-            left.add(new Way(inOrder ? second : first, true));
+            boolean inOrder = first.health().isPreferredTo(second.health());
+            (inOrder ? second : first).health().decayLatency();
+            remaining.add(new ReadCandidate(inOrder ? first : second, true));
+            remaining.add(new ReadCandidate(inOrder ? second : first, true));
         }
 
         CloudContent open(ReadRange range) throws CloudException {
-            while (!left.isEmpty()) {
-                Way way = left.remove();
-                Member member = way.member();
-                Optional<Half> half = tag.halves().get(member.index());
+            while (!remaining.isEmpty()) {
+                ReadCandidate candidate = remaining.remove();
+                Member member = candidate.member();
+                Optional<MirrorTag> half = tag.mirrors().get(member.index());
                 if (half.isEmpty()) {
                     continue;
                 }
                 try {
-                    long begun = member.distance().time.getAsLong();
-                    CallTimeout.Call<CloudContent, CloudException> open = () -> member.reader().open(way.asPut()
+                    long begun = member.health().time.getAsLong();
+                    CallTimeout.Call<CloudContent, CloudException> open = () -> member.reader().open(candidate.originalGeneration()
                             ? new CloudRef(key, half.get().generation())
-                            : copy(member.reader()::recorded, key, tag.length(), half.get()).ref().ref(), range);
-                    CloudContent content = !patient && hasOther(member)
-                            ? TimeLimitedContent.open(member.distance().timeout, open, () -> silent(way))
-                            : open.make();
-                    member.distance().answered(member.distance().time.getAsLong() - begun);
-                    taken = way;
+                            : findMirror(member.reader()::recorded, key, tag.length(), half.get()).ref().ref(), range);
+                    CloudContent content = !timeoutDisabled && hasAlternative(member)
+                            ? TimeLimitedContent.open(member.health().timeout, open, () -> requeueAfterTimeout(candidate))
+                            : open.invoke();
+                    member.health().recordLatency(member.health().time.getAsLong() - begun);
+                    current = candidate;
                     return content;
                 } catch (CloudException e) {
-                    member.distance().failed(e);
-                    if (way.asPut() && (e instanceof CloudException.NotFound
+                    member.health().recordFailure(e);
+                    if (candidate.originalGeneration() && (e instanceof CloudException.NotFound
                             || e instanceof CloudException.PreconditionFailed)) {
-                        left.add(new Way(member, false));
-                        note(e);
+                        remaining.add(new ReadCandidate(member, false));
+                        rememberError(e);
                     } else {
-                        failed(member, e);
+                        recordFailure(member, e);
                     }
                 }
             }
             throw failure == null ? notFound(key) : failure;
         }
 
-        private boolean hasOther(Member member) {
-            return left.stream().map(Way::member).anyMatch(other -> other.index() != member.index()
-                    && tag.halves().get(other.index()).isPresent() && !other.distance().timeout.hasLeftBehind());
+        private boolean hasAlternative(Member member) {
+            return remaining.stream().map(ReadCandidate::member).anyMatch(other -> other.index() != member.index()
+                    && tag.mirrors().get(other.index()).isPresent() && !other.health().timeout.hasAbandonedCalls());
         }
 
         /** Requeues a member that timed out, in case the other one fails. */
-        private void silent(Way way) {
-            patient = true;
-            left.add(way);
-            way.member().distance().stayAway();
+        private void requeueAfterTimeout(ReadCandidate candidate) {
+            timeoutDisabled = true;
+            remaining.add(candidate);
+            candidate.member().health().markOffline();
         }
 
-        private void failed(Member member, CloudException why) {
-            if (isDefinite(why)) {
-                damage.found(member.index(), key);
-            } else if (member.distance().isBrieflyAway()) {
-                brief = why;
+        private void recordFailure(Member member, CloudException why) {
+            if (isMissingOrCorrupt(why)) {
+                damageListener.onDamagedMirror(member.index(), key);
+            } else if (member.health().isInShortOutage()) {
+                shortOutageError = why;
             }
-            note(why);
+            rememberError(why);
         }
 
-        private void note(CloudException why) {
-            failure = brief != null ? brief : failure == null ? why : worthMore(failure, why);
+        private void rememberError(CloudException why) {
+            failure = shortOutageError != null ? shortOutageError : failure == null ? why : moreRecoverable(failure, why);
         }
 
         /**
@@ -254,11 +254,11 @@ public final class PairedReader implements CloudReader {
          *
          * @param advanced whether it delivered any bytes; if so, its member is requeued for ranges that the other lacks
          */
-        void broke(CloudException why, boolean advanced) {
-            if (taken != null) {
-                failed(taken.member(), why);
-                if (advanced && ++changes < CHANGES) {
-                    left.add(taken);
+        void onBodyFailed(CloudException why, boolean advanced) {
+            if (current != null) {
+                recordFailure(current.member(), why);
+                if (advanced && ++failovers < MAX_FAILOVERS) {
+                    remaining.add(current);
                 }
             }
         }
@@ -266,7 +266,7 @@ public final class PairedReader implements CloudReader {
 
     /** A download that fails over to the other mirror at the current offset. */
     private static final class PairedContent implements CloudContent {
-        private final Ways ways;
+        private final ReadCandidates candidates;
         private final ReadRange range;
         private final long length;
         private CloudContent content;
@@ -274,10 +274,10 @@ public final class PairedReader implements CloudReader {
         /** The position at which the current body was opened. */
         private long begun;
 
-        PairedContent(Ways ways, ReadRange range) throws CloudException {
-            this.ways = ways;
+        PairedContent(ReadCandidates candidates, ReadRange range) throws CloudException {
+            this.candidates = candidates;
             this.range = range;
-            this.content = ways.open(range);
+            this.content = candidates.open(range);
             this.length = content.length();
         }
 
@@ -299,7 +299,7 @@ public final class PairedReader implements CloudReader {
                     return read;
                 } catch (CloudException e) {
                     target.position(at);
-                    change(e);
+                    failOver(e);
                 }
             }
         }
@@ -311,24 +311,24 @@ public final class PairedReader implements CloudReader {
             }
             position -= bytes;
             try {
-                change(new CloudException.Corrupt("the bytes are damaged"));
+                failOver(new CloudException.Corrupt("the bytes are damaged"));
                 return true;
             } catch (CloudException e) {
-                if (isDefinite(e)) {
+                if (isMissingOrCorrupt(e)) {
                     return false;
                 }
                 throw e;
             }
         }
 
-        private void change(CloudException why) throws CloudException {
+        private void failOver(CloudException why) throws CloudException {
             content.close();
-            ways.broke(why, position > begun);
+            candidates.onBodyFailed(why, position > begun);
             begun = position;
-            content = ways.open(rest());
+            content = candidates.open(remainingRange());
         }
 
-        private ReadRange rest() {
+        private ReadRange remainingRange() {
             long offset = range instanceof ReadRange.Part part ? part.offset() : 0;
             return position == 0 ? range : ReadRange.of(offset + position, length - position);
         }
@@ -342,32 +342,32 @@ public final class PairedReader implements CloudReader {
     /** Queries both members, because verifying one mirror says nothing about the other. */
     @Override
     public StoredObject stat(CloudRef ref) throws CloudException {
-        return both(ref, member -> member.reader()::stat);
+        return describeMirrors(ref, member -> member.reader()::stat);
     }
 
     @Override
     public StoredObject recorded(CloudRef ref) throws CloudException {
-        return both(ref, member -> member.reader()::recorded);
+        return describeMirrors(ref, member -> member.reader()::recorded);
     }
 
-    private StoredObject both(CloudRef ref, Function<Member, Question> request) throws CloudException {
+    private StoredObject describeMirrors(CloudRef ref, Function<Member, MetadataLookup> request) throws CloudException {
         if (ref.generation() instanceof Generation.Newest) {
-            return joined(request.apply(members.getFirst()).ask(ref), request.apply(members.getLast()).ask(ref));
+            return combineMirrors(request.apply(members.getFirst()).lookUp(ref), request.apply(members.getLast()).lookUp(ref));
         }
         PairTag tag = tag(ref);
         Instant modified = Instant.MIN;
         for (Member member : members) {
-            Half half = tag.halves().get(member.index()).orElseThrow(() -> notFound(ref.key()));
-            Instant last = copy(request.apply(member), ref.key(), tag.length(), half).modified();
+            MirrorTag half = tag.mirrors().get(member.index()).orElseThrow(() -> notFound(ref.key()));
+            Instant last = findMirror(request.apply(member), ref.key(), tag.length(), half).modified();
             modified = last.isAfter(modified) ? last : modified;
         }
         return new StoredObject(ref.key(), Optional.empty(), tag.toString(), tag.length(), tag.evidence(), modified);
     }
 
     /** Combines the descriptions of both mirrors, which must agree. */
-    static StoredObject joined(StoredObject first, StoredObject second) throws CloudException {
-        Half one = Half.of(first);
-        Half other = Half.of(second);
+    static StoredObject combineMirrors(StoredObject first, StoredObject second) throws CloudException {
+        MirrorTag one = MirrorTag.of(first);
+        MirrorTag other = MirrorTag.of(second);
         if (first.length() != second.length() || !one.agreesWith(other)) {
             throw new CloudException.Corrupt("\"" + first.key() + "\" differs between the two targets of the pair");
         }
@@ -378,29 +378,29 @@ public final class PairedReader implements CloudReader {
 
     /** A metadata lookup: {@link CloudReader#stat}, or {@link CloudReader#recorded} if no verification is needed. */
     @FunctionalInterface
-    interface Question {
-        StoredObject ask(CloudRef ref) throws CloudException;
+    interface MetadataLookup {
+        StoredObject lookUp(CloudRef ref) throws CloudException;
     }
 
     /** Finds a member's mirror by generation, or by checksum if a repair has rewritten it. */
-    static StoredObject copy(Question member, CloudKey key, long length, Half half) throws CloudException {
+    static StoredObject findMirror(MetadataLookup member, CloudKey key, long length, MirrorTag half) throws CloudException {
         StoredObject stored;
         try {
-            stored = member.ask(new CloudRef(key, half.generation()));
+            stored = member.lookUp(new CloudRef(key, half.generation()));
         } catch (CloudException.NotFound | CloudException.PreconditionFailed e) {
-            StoredObject newest = member.ask(CloudRef.newest(key));
-            if (isCopy(newest, length, half)) {
+            StoredObject newest = member.lookUp(CloudRef.newest(key));
+            if (matchesMirror(newest, length, half)) {
                 return newest;
             }
             throw e;
         }
-        if (!isCopy(stored, length, half)) {
+        if (!matchesMirror(stored, length, half)) {
             throw new CloudException.Corrupt("\"" + key + "\" does not match its recorded length and checksum");
         }
         return stored;
     }
 
-    static boolean isCopy(StoredObject stored, long length, Half half) {
+    static boolean matchesMirror(StoredObject stored, long length, MirrorTag half) {
         return stored.length() == length && stored.evidence().equals(half.evidence());
     }
 
@@ -426,27 +426,27 @@ public final class PairedReader implements CloudReader {
     @Override
     public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
         requireLimit(limit);
-        Merged<Listing.Stored> keys = new Merged<>(members.stream().map(Member::reader).toList(), after, (from, at) -> {
+        MergedListing<Listing.Stored> keys = new MergedListing<>(members.stream().map(Member::reader).toList(), after, (from, at) -> {
             Listing page = from.list(prefix, at, limit);
-            return new Merged.Page<>(page.items().stream().filter(Listing.Stored.class::isInstance)
+            return new MergedListing.Page<>(page.items().stream().filter(Listing.Stored.class::isInstance)
                     .map(Listing.Stored.class::cast).toList(), page.next());
         }, Listing.Stored::key);
         List<Listing.Item> items = new ArrayList<>();
-        for (Optional<CloudKey> key = keys.at(); items.size() < limit && key.isPresent(); key = keys.at()) {
-            items.add(item(key.get(), keys.take()));
+        for (Optional<CloudKey> key = keys.peekKey(); items.size() < limit && key.isPresent(); key = keys.peekKey()) {
+            items.add(item(key.get(), keys.consumeKey()));
         }
-        return new Listing(items, keys.at().map(_ -> new ListCursor.AfterKey(items.getLast().key())));
+        return new Listing(items, keys.peekKey().map(_ -> new ListCursor.AfterKey(items.getLast().key())));
     }
 
     private Listing.Item item(CloudKey key, List<Optional<Listing.Stored>> same) throws CloudException {
-        List<Optional<Half>> halves = new ArrayList<>();
+        List<Optional<MirrorTag>> halves = new ArrayList<>();
         long length = 0;
         Instant modified = Instant.MIN;
         for (Member member : members) {
-            Optional<Half> half = Optional.empty();
+            Optional<MirrorTag> half = Optional.empty();
             Optional<Listing.Stored> stored = same.get(member.index());
             if (stored.isPresent()) {
-                half = Optional.of(half(member, stored.get()));
+                half = Optional.of(mirrorTag(member, stored.get()));
                 length = Math.max(length, stored.get().length());
                 modified = stored.get().modified().isAfter(modified) ? stored.get().modified() : modified;
             }
@@ -460,11 +460,11 @@ public final class PairedReader implements CloudReader {
      * A mirror that has corrupt metadata or is being deleted gets a tag without a checksum, which suffices to delete
      * it.
      */
-    private static Half half(Member member, Listing.Stored stored) throws CloudException {
+    private static MirrorTag mirrorTag(Member member, Listing.Stored stored) throws CloudException {
         try {
-            return Half.of(member.reader().recorded(stored.ref().ref()));
+            return MirrorTag.of(member.reader().recorded(stored.ref().ref()));
         } catch (CloudException.NotFound | CloudException.PreconditionFailed | CloudException.Corrupt _) {
-            return new Half(stored.ref().generation(), Optional.empty());
+            return new MirrorTag(stored.ref().generation(), Optional.empty());
         }
     }
 
@@ -478,18 +478,18 @@ public final class PairedReader implements CloudReader {
     @Override
     public UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
         requireLimit(limit);
-        Merged<UploadListing.Open> keys = new Merged<>(members.stream().map(Member::reader).toList(), after,
+        MergedListing<UploadListing.Open> keys = new MergedListing<>(members.stream().map(Member::reader).toList(), after,
                 (from, at) -> {
                     UploadListing page = from.uploads(prefix, at, limit);
-                    return new Merged.Page<>(page.uploads(), page.next());
+                    return new MergedListing.Page<>(page.uploads(), page.next());
                 }, open -> open.upload().key());
         List<UploadListing.Open> uploads = new ArrayList<>();
-        while (uploads.size() < limit && keys.at().isPresent()) {
-            UploadListing.Open open = keys.take().stream().flatMap(Optional::stream).findFirst().orElseThrow();
-            uploads.add(new UploadListing.Open(new UploadId(open.upload().key(), UPLOAD), open.begun()));
+        while (uploads.size() < limit && keys.peekKey().isPresent()) {
+            UploadListing.Open open = keys.consumeKey().stream().flatMap(Optional::stream).findFirst().orElseThrow();
+            uploads.add(new UploadListing.Open(new UploadId(open.upload().key(), PAIR_UPLOAD_ID), open.begun()));
         }
         return new UploadListing(uploads,
-                keys.at().map(_ -> new ListCursor.AfterKey(uploads.getLast().upload().key())));
+                keys.peekKey().map(_ -> new ListCursor.AfterKey(uploads.getLast().upload().key())));
     }
 
     private static void requireLimit(int limit) {

@@ -39,17 +39,17 @@ import io.spillway.cloud.api.probe.ProbeStep.Action;
 
 /** The steps of a full probe that follow the basic ones. All its objects stand in one folder, which it empties at the end. */
 final class FullProbe {
-    static final String ARCHIVED = "in-class-of-packs";
+    static final String PACK_CLASS_KEY = "in-class-of-packs";
     /** Contains the characters that services and proxies mishandle in keys. */
-    private static final String ODD = "odd name+%20&=ü日";
-    private static final int SMALL = 100_000;
-    private static final int PAGE = 100;
+    private static final String SPECIAL_CHARACTER_KEY = "odd name+%20&=ü日";
+    private static final int SMALL_OBJECT_BYTES = 100_000;
+    private static final int LIST_LIMIT = 100;
     /**
      * The test lock lasts this long by the target's clock: enough for a slow round trip, and short enough to wait for.
      */
-    private static final Duration LOCKED_FOR = Duration.ofSeconds(8);
-    private static final Duration UNLOCKED_WITHIN = Duration.ofMinutes(1);
-    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration LOCK_DURATION = Duration.ofSeconds(8);
+    private static final Duration UNLOCK_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final CloudStore store;
     private final CloudKey folder;
@@ -62,10 +62,10 @@ final class FullProbe {
         this.run = run;
     }
 
-    ProbeReport after(ProbeReport basic) {
+    ProbeReport runAfter(ProbeReport basic) {
         Optional<String> left = basic.left();
         if (basic.steps().stream().noneMatch(step -> step.outcome() instanceof ProbeStep.Failed)) {
-            all(basic.capabilities().orElseThrow());
+            runSteps(basic.capabilities().orElseThrow());
             left = Stream.of(left, cleanUp()).flatMap(Optional::stream).reduce((one, other) -> one + "; " + other);
         }
         for (Action action : Action.of(TargetProbe.Depth.FULL)) {
@@ -77,26 +77,26 @@ final class FullProbe {
                 run.steps().stream().sorted(Comparator.comparing(ProbeStep::action)).toList(), left);
     }
 
-    private void all(TargetCapabilities can) {
+    private void runSteps(TargetCapabilities can) {
         Optional<StoredObject> small = run.step(Action.LABEL, () -> putLabelled(can), _ -> "stored as they were sent");
         if (small.isEmpty()) {
             return;
         }
         step(Action.EDGES, () -> readEdges(small.get()));
-        step(Action.MISSING, this::seeMissing);
+        step(Action.MISSING, this::checkNotFound);
         step(Action.PAGES, this::listInPages);
         if (can.supports(PutCondition.Kind.IF_VERSION)) {
-            step(Action.REPLACE, this::replace);
+            step(Action.REPLACE, this::checkConditionalReplace);
         } else {
             run.skip(Action.REPLACE, "the target does not support conditional writes");
         }
-        inParts(can.parts());
+        checkMultipart(can.parts());
         if (can.archives() == TargetCapabilities.Archives.NONE) {
             run.skip(Action.RESTORE, "the target has no archive classes");
         } else {
-            step(Action.RESTORE, this::restore);
+            step(Action.RESTORE, this::checkRestore);
         }
-        whyNoLock().ifPresentOrElse(why -> run.skip(Action.LOCK, why), () -> step(Action.LOCK, this::lock));
+        whyNoLock().ifPresentOrElse(why -> run.skip(Action.LOCK, why), () -> step(Action.LOCK, this::checkObjectLock));
         step(Action.DELETE_MANY, this::deleteAll);
     }
 
@@ -109,8 +109,8 @@ final class FullProbe {
         CloudLabel label = new CloudLabel(Optional.of("probe"),
                 Map.of(CloudLabel.CONTENT_TYPE, "text/csv", "cache-control", "no-cache"),
                 Map.of("colour", "dark blue"));
-        long size = Math.min(SMALL, can.parts().resumableFrom() - 1);
-        StoredObject stored = put(ODD, new ProbeSource(size, label, false, size), PutCondition.ALWAYS);
+        long size = Math.min(SMALL_OBJECT_BYTES, can.parts().resumableFrom() - 1);
+        StoredObject stored = put(SPECIAL_CHARACTER_KEY, new ProbeSource(size, label, false, size), PutCondition.ALWAYS);
         require(can.versions() == TargetCapabilities.Versions.NONE
                 || store.stat(stored.ref().ref()).mark().equals(label.mark()), "the object has lost its metadata");
         return stored;
@@ -124,7 +124,7 @@ final class FullProbe {
         return "by name and by exact name, as one range, and the last byte";
     }
 
-    private String seeMissing() throws CloudException {
+    private String checkNotFound() throws CloudException {
         CloudRef missing = CloudRef.newest(folder.child("missing"));
         require(fails(CloudException.NotFound.class, () -> store.stat(missing))
                 && fails(CloudException.NotFound.class, () -> read(missing, ReadRange.WHOLE, 0, 0)),
@@ -133,12 +133,12 @@ final class FullProbe {
     }
 
     private String listInPages() throws CloudException {
-        List<CloudKey> keys = standing(1).stream().map(ExactRef::key).distinct().toList();
-        require(keys.equals(List.of(folder.child("empty"), folder.child(ODD))), "pages of one item gave " + keys);
+        List<CloudKey> keys = listObjects(1).stream().map(ExactRef::key).distinct().toList();
+        require(keys.equals(List.of(folder.child("empty"), folder.child(SPECIAL_CHARACTER_KEY))), "pages of one item gave " + keys);
         return "each object once, in order";
     }
 
-    private String replace() throws CloudException {
+    private String checkConditionalReplace() throws CloudException {
         PutCondition unchanged = new PutCondition.IfVersion(put("replaced", ProbeSource.of(1), PutCondition.IF_ABSENT));
         StoredObject _ = put("replaced", ProbeSource.of(2), unchanged);
         require(fails(CloudException.PreconditionFailed.class, () -> put("replaced", ProbeSource.of(3), unchanged)),
@@ -146,10 +146,10 @@ final class FullProbe {
         return "replaced once, and refused the second time";
     }
 
-    private void inParts(TargetCapabilities.Parts parts) {
+    private void checkMultipart(TargetCapabilities.Parts parts) {
         boolean listed = parts.unfinished() == TargetCapabilities.Unfinished.LISTED;
-        ProbeSource large = ProbeSource.of(Math.max(parts.resumableFrom(), parts.bytes() + 1) + SMALL);
-        if (run.step(Action.INTERRUPT, () -> interrupt("large", large.breakingAt(parts.bytes() + 1)),
+        ProbeSource large = ProbeSource.of(Math.max(parts.resumableFrom(), parts.bytes() + 1) + SMALL_OBJECT_BYTES);
+        if (run.step(Action.INTERRUPT, () -> interruptUpload("large", large.breakingAt(parts.bytes() + 1)),
                 _ -> "interrupted after its first part" + (listed ? ", and listed" : "")).isPresent()) {
             run.step(Action.RESUME, () -> put("large", large, PutCondition.ALWAYS),
                     stored -> stored.length() + " bytes, with their digest")
@@ -158,14 +158,14 @@ final class FullProbe {
                                     + " bytes, as they were put"));
         }
         step(Action.CANCEL, () -> {
-            UploadId upload = interrupt("cancelled", large.breakingAt(1));
+            UploadId upload = interruptUpload("cancelled", large.breakingAt(1));
             store.cancel(upload);
             require(!uploads().contains(upload), "the cancelled upload is still listed");
             return listed ? "no longer listed" : "not needed: the target deletes unfinished parts by itself";
         });
     }
 
-    private UploadId interrupt(String name, ProbeSource breaking) throws CloudException {
+    private UploadId interruptUpload(String name, ProbeSource breaking) throws CloudException {
         try {
             StoredObject _ = store.put(folder.child(name), breaking, PutCondition.ALWAYS, journal);
             throw new CloudException.Corrupt("the target stored an object of which it got only a part");
@@ -181,8 +181,8 @@ final class FullProbe {
         }
     }
 
-    private String restore() throws CloudException {
-        ExactRef ref = put(ARCHIVED, ProbeSource.of(1), PutCondition.ALWAYS).ref();
+    private String checkRestore() throws CloudException {
+        ExactRef ref = put(PACK_CLASS_KEY, ProbeSource.of(1), PutCondition.ALWAYS).ref();
         if (store.readable(ref) instanceof CloudArchive.Readable.Always) {
             return "not needed: the target's class is read at once";
         }
@@ -204,31 +204,31 @@ final class FullProbe {
         }
     }
 
-    private String lock() throws CloudException {
+    private String checkObjectLock() throws CloudException {
         ObjectLockSupport _ = store.objectLock();
-        StoredObject stored = put("locked/" + ARCHIVED, ProbeSource.of(1), PutCondition.ALWAYS);
-        store.retain(stored.ref(), store.recorded(stored.ref().ref()).modified().plus(LOCKED_FOR));
-        require(!isRemoved(stored.ref()), "the target removed an object under compliance retention");
-        long deadline = System.nanoTime() + UNLOCKED_WITHIN.toNanos();
-        while (!isRemoved(stored.ref()) && System.nanoTime() - deadline < 0
+        StoredObject stored = put("locked/" + PACK_CLASS_KEY, ProbeSource.of(1), PutCondition.ALWAYS);
+        store.retain(stored.ref(), store.recorded(stored.ref().ref()).modified().plus(LOCK_DURATION));
+        require(!tryDelete(stored.ref()), "the target removed an object under compliance retention");
+        long deadline = System.nanoTime() + UNLOCK_TIMEOUT.toNanos();
+        while (!tryDelete(stored.ref()) && System.nanoTime() - deadline < 0
                 && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(POLL.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
-        return "its removal was refused during the " + LOCKED_FOR.toSeconds() + " seconds of its lock";
+        return "its removal was refused during the " + LOCK_DURATION.toSeconds() + " seconds of its lock";
     }
 
-    private boolean isRemoved(ExactRef ref) throws CloudException {
+    private boolean tryDelete(ExactRef ref) throws CloudException {
         return store.delete(List.of(ref)).getFirst() instanceof Removal.Gone;
     }
 
     private String deleteAll() throws CloudException {
-        List<ExactRef> all = standing(PAGE);
+        List<ExactRef> all = listObjects(LIST_LIMIT);
         for (Removal removal : store.delete(all)) {
             if (removal instanceof Removal.Failed failed) {
                 throw failed.reason();
             }
         }
-        require(standing(PAGE).isEmpty(), "removed objects are still listed");
+        require(listObjects(LIST_LIMIT).isEmpty(), "removed objects are still listed");
         return all.size() + " removed";
     }
 
@@ -262,13 +262,13 @@ final class FullProbe {
     }
 
     private long read(CloudRef ref, ReadRange range, long from, long length) throws CloudException {
-        ByteBuffer buffer = ByteBuffer.allocate(SMALL);
+        ByteBuffer buffer = ByteBuffer.allocate(SMALL_OBJECT_BYTES);
         long at = from;
         boolean same = true;
         try (CloudContent content = store.open(ref, range)) {
             for (int read = content.read(buffer); read >= 0 && same; read = content.read(buffer.clear())) {
                 for (int i = 0; i < read; i++) {
-                    same &= buffer.get(i) == ProbeSource.at(at++);
+                    same &= buffer.get(i) == ProbeSource.byteAt(at++);
                 }
             }
         }
@@ -276,12 +276,12 @@ final class FullProbe {
         return length;
     }
 
-    /** Lists the probe's objects. Fails after {@link #PAGE} pages, in case the target's cursor loops. */
-    private List<ExactRef> standing(int pageSize) throws CloudException {
+    /** Lists the probe's objects. Fails after {@link #LIST_LIMIT} pages, in case the target's cursor loops. */
+    private List<ExactRef> listObjects(int pageSize) throws CloudException {
         List<ExactRef> standing = new ArrayList<>();
         Optional<ListCursor> at = Optional.of(ListCursor.START);
         for (int pages = 0; at.isPresent(); pages++) {
-            require(pages < PAGE, "the listing does not end");
+            require(pages < LIST_LIMIT, "the listing does not end");
             Listing page = store.list(folder + "/", at.get(), pageSize);
             page.items().stream().filter(Listing.Stored.class::isInstance)
                     .forEach(item -> standing.add(((Listing.Stored) item).ref()));
@@ -291,14 +291,14 @@ final class FullProbe {
     }
 
     private List<UploadId> uploads() throws CloudException {
-        return store.uploads(folder + "/", ListCursor.START, PAGE).uploads().stream().map(UploadListing.Open::upload)
+        return store.uploads(folder + "/", ListCursor.START, LIST_LIMIT).uploads().stream().map(UploadListing.Open::upload)
                 .toList();
     }
 
     private static boolean fails(Class<? extends CloudException> expected, ProbeRun.Attempt<?> attempt)
             throws CloudException {
         try {
-            Object _ = attempt.make();
+            Object _ = attempt.call();
             return false;
         } catch (CloudException e) {
             if (expected.isInstance(e)) {

@@ -31,14 +31,14 @@ final class LineProbe {
     static final long MAX_BYTES = 256 << 20;
     static final int MAX_REQUESTS = 300;
     /** No request of a parallel phase starts after this. */
-    private static final Duration PHASE = Duration.ofSeconds(5);
+    private static final Duration PHASE_DURATION = Duration.ofSeconds(5);
     private static final int CONNECTIONS = 32;
     private static final int ROUND_TRIPS = 5;
-    private static final int SMALLEST = 64 << 10;
+    private static final int MIN_OBJECT_BYTES = 64 << 10;
     /** Below every service's smallest part, so that it takes one connection. */
-    private static final int LARGEST = 4 << 20;
+    private static final int MAX_OBJECT_BYTES = 4 << 20;
     /** Objects grow until one takes this long. If all connections share its rate, they still end before their timeout. */
-    private static final Duration LONG_ENOUGH = Duration.ofMillis(250);
+    private static final Duration MIN_TRANSFER_TIME = Duration.ofMillis(250);
 
     private final CloudStore store;
     private final CloudKey folder;
@@ -46,10 +46,10 @@ final class LineProbe {
     private final List<StoredObject> objects = new CopyOnWriteArrayList<>();
     private final Direction uploads = new Direction(this::put);
     private final Direction downloads = new Direction(this::get);
-    private CloudSource body = random(SMALLEST);
+    private CloudSource body = random(MIN_OBJECT_BYTES);
 
     private interface Request {
-        void make(int number) throws CloudException;
+        void send(int number) throws CloudException;
     }
 
     LineProbe(CloudStore store, CloudKey folder, LongSupplier nanos) {
@@ -59,7 +59,7 @@ final class LineProbe {
     }
 
     LineSpeed measure() throws CloudException {
-        long up = uploads.once();
+        long up = uploads.timeOneRequest();
         long roundTrip = Long.MAX_VALUE;
         for (int i = 0; i < ROUND_TRIPS; i++) {
             long begun = nanos.getAsLong();
@@ -68,17 +68,17 @@ final class LineProbe {
         }
         // The faster of two, since the first may wait for TCP's slow start.
         while (true) {
-            up = Math.min(up, uploads.once());
-            if (body.length() == LARGEST || up - roundTrip >= LONG_ENOUGH.toNanos()) {
+            up = Math.min(up, uploads.timeOneRequest());
+            if (body.length() == MAX_OBJECT_BYTES || up - roundTrip >= MIN_TRANSFER_TIME.toNanos()) {
                 break;
             }
             body = random(2 * (int) body.length());
             objects.clear();
-            up = uploads.once();
+            up = uploads.timeOneRequest();
         }
-        long down = Math.min(downloads.once(), downloads.once());
+        long down = Math.min(downloads.timeOneRequest(), downloads.timeOneRequest());
         return new LineSpeed(Duration.ofNanos(roundTrip), rate(body.length(), up, roundTrip),
-                rate(body.length(), down, roundTrip), uploads.together(roundTrip), downloads.together(roundTrip));
+                rate(body.length(), down, roundTrip), uploads.measureParallelRate(roundTrip), downloads.measureParallelRate(roundTrip));
     }
 
     /** Describes the billable traffic of the measurement. */
@@ -108,7 +108,7 @@ final class LineProbe {
     }
 
     private void get(int number) throws CloudException {
-        ByteBuffer buffer = ByteBuffer.allocate(SMALLEST);
+        ByteBuffer buffer = ByteBuffer.allocate(MIN_OBJECT_BYTES);
         try (CloudContent content = store.open(objects.get(number % objects.size()).ref().ref(), ReadRange.WHOLE)) {
             while (content.read(buffer.clear()) >= 0) {
                 // Only the time matters.
@@ -128,7 +128,7 @@ final class LineProbe {
         }
 
         /** The number of the next request, if the bounds allow one. */
-        private synchronized OptionalInt book() {
+        private synchronized OptionalInt reserveRequest() {
             if (bytes + body.length() > MAX_BYTES || requests == MAX_REQUESTS) {
                 return OptionalInt.empty();
             }
@@ -137,15 +137,15 @@ final class LineProbe {
         }
 
         /** Returns the nanoseconds that one request takes. */
-        long once() throws CloudException {
-            return timed(book().orElseThrow());
+        long timeOneRequest() throws CloudException {
+            return timeRequest(reserveRequest().orElseThrow());
         }
 
-        private long timed(int number) throws CloudException {
+        private long timeRequest(int number) throws CloudException {
             try {
                 return timeout.call(() -> {
                     long begun = nanos.getAsLong();
-                    request.make(number);
+                    request.send(number);
                     return nanos.getAsLong() - begun;
                 }, CloudException.class);
             } catch (TimeoutException e) {
@@ -154,12 +154,12 @@ final class LineProbe {
         }
 
         /** Returns the rate of all connections. */
-        long together(long roundTrip) throws CloudException {
+        long measureParallelRate(long roundTrip) throws CloudException {
             long before = bytes;
             long begun = nanos.getAsLong();
             try (ExecutorService connections = Executors.newVirtualThreadPerTaskExecutor()) {
                 for (int i = 0; i < CONNECTIONS; i++) {
-                    connections.execute(() -> repeatUntil(begun + PHASE.toNanos()));
+                    connections.execute(() -> repeatUntil(begun + PHASE_DURATION.toNanos()));
                 }
             }
             CloudException failed = failure.get();
@@ -172,11 +172,11 @@ final class LineProbe {
         private void repeatUntil(long end) {
             try {
                 while (failure.get() == null && nanos.getAsLong() - end < 0) {
-                    OptionalInt next = book();
+                    OptionalInt next = reserveRequest();
                     if (next.isEmpty()) {
                         return;
                     }
-                    long _ = timed(next.getAsInt());
+                    long _ = timeRequest(next.getAsInt());
                 }
             } catch (CloudException e) {
                 failure.compareAndSet(null, e);

@@ -29,15 +29,15 @@ import io.spillway.cloud.api.UploadJournal.UploadId;
 /** A probe's test object, which tracks the generations that it has written to the target. */
 final class ProbeObject {
     /** A probe puts twice at most, each at most as often as an SDK tries. */
-    private static final int MOST_VERSIONS = 100;
+    private static final int MAX_VERSIONS = 100;
 
     private final CloudStore store;
     private final CloudKey key;
     private final Versions versions;
     private final byte[] bytes = new byte[TargetProbe.BYTES];
     private final InMemoryUploadJournal journal = new InMemoryUploadJournal();
-    private final Set<ExactRef> standing = new LinkedHashSet<>();
-    private boolean uncertain;
+    private final Set<ExactRef> storedRefs = new LinkedHashSet<>();
+    private boolean outcomeUnknown;
 
     ProbeObject(CloudStore store, CloudKey key, Versions versions) {
         this.store = store;
@@ -55,20 +55,20 @@ final class ProbeObject {
         try {
             StoredObject stored = store.put(key, source, condition, journal);
             if (versions == Versions.NONE) {
-                standing.clear(); // The put replaced any earlier generation.
+                storedRefs.clear(); // The put replaced any earlier generation.
             }
-            standing.add(stored.ref());
-            requireEvidence(stored, source);
+            storedRefs.add(stored.ref());
+            verifyChecksum(stored, source);
             return stored;
         } catch (CloudException.OutcomeUnknown | CloudException.Corrupt e) {
-            uncertain = true;
+            outcomeUnknown = true;
             throw e;
         } catch (IOException e) {
             throw new UncheckedIOException("bytes in memory can be read, and a journal there written", e);
         }
     }
 
-    private static void requireEvidence(StoredObject stored, BytesSource source) throws CloudException, IOException {
+    private static void verifyChecksum(StoredObject stored, BytesSource source) throws CloudException, IOException {
         Checksum evidence = stored.evidence().orElseThrow(
                 () -> new CloudException.Corrupt("the target stored \"" + stored.key() + "\" without a digest of it"));
         Checksum sent = ChecksumCalculation.like(evidence, source);
@@ -80,9 +80,9 @@ final class ProbeObject {
 
     /** Deletes all generations that are known to exist. */
     void remove() throws CloudException {
-        for (Removal removal : store.delete(List.copyOf(standing))) {
+        for (Removal removal : store.delete(List.copyOf(storedRefs))) {
             switch (removal) {
-                case Removal.Gone gone -> standing.remove(gone.ref());
+                case Removal.Gone gone -> storedRefs.remove(gone.ref());
                 case Removal.Failed failed -> throw failed.reason();
             }
         }
@@ -95,10 +95,10 @@ final class ProbeObject {
             if (upload.isPresent()) {
                 store.cancel(upload.get());
             }
-            if (uncertain) {
-                standing.addAll(found());
+            if (outcomeUnknown) {
+                storedRefs.addAll(listGenerations());
             }
-            boolean mayCome = uncertain && standing.isEmpty();
+            boolean mayCome = outcomeUnknown && storedRefs.isEmpty();
             remove();
             return mayCome
                     ? Optional.of("\"" + key + "\" may still appear: remove it if it does")
@@ -108,9 +108,9 @@ final class ProbeObject {
         }
     }
 
-    private List<ExactRef> found() throws CloudException {
+    private List<ExactRef> listGenerations() throws CloudException {
         List<ExactRef> found = new ArrayList<>();
-        for (Listing.Item item : store.list(key.value(), ListCursor.START, MOST_VERSIONS).items()) {
+        for (Listing.Item item : store.list(key.value(), ListCursor.START, MAX_VERSIONS).items()) {
             switch (item) {
                 case Listing.Stored stored when stored.key().equals(key) -> found.add(stored.ref());
                 case Listing.Stored _,Listing.Marker _ -> {

@@ -24,7 +24,7 @@ public record ProbeReport(TargetIdentity target, Optional<TargetCapabilities> ca
         steps = List.copyOf(steps);
     }
 
-    public ProbeReport with(TargetFinding more) {
+    public ProbeReport withFinding(TargetFinding more) {
         return new ProbeReport(target, capabilities, Stream.concat(findings.stream(), Stream.of(more)).toList(), steps,
                 left);
     }

@@ -30,19 +30,19 @@ import io.spillway.cloud.api.timeout.TimeLimitedCloudStore;
 
 /** One run of a probe. Wrong responses are thrown as {@link CloudException}, so that one place chooses the remedy. */
 final class ProbeRun {
-    private static final int RANGE_AT = 1000;
+    private static final int RANGE_OFFSET = 1000;
     private static final int RANGE_BYTES = 2000;
-    private static final int PAGE = 10;
-    private static final String ONLY_READ = "this site only reads the target";
+    private static final int PAGE_SIZE = 10;
+    private static final String READ_ONLY_REASON = "this site only reads the target";
 
     private final TimeLimitedCloudStore store;
     private final LongSupplier nanos;
     private final CloudKey key;
-    private final Consumer<ProbeStep> told;
+    private final Consumer<ProbeStep> listener;
     private final List<ProbeStep> steps = new ArrayList<>();
 
-    ProbeRun(TimeLimitedCloudStore store, LongSupplier nanos, CloudKey key, Consumer<ProbeStep> told) {
-        this.told = told;
+    ProbeRun(TimeLimitedCloudStore store, LongSupplier nanos, CloudKey key, Consumer<ProbeStep> listener) {
+        this.listener = listener;
         this.store = store;
         this.nanos = nanos;
         this.key = key;
@@ -50,31 +50,31 @@ final class ProbeRun {
 
     /** A call to the target. */
     interface Attempt<T> {
-        T make() throws CloudException;
+        T call() throws CloudException;
     }
 
     ProbeReport run() {
-        return run(can -> withAnObject(new ProbeObject(store, key, can.versions()), can));
+        return run(can -> runObjectSteps(new ProbeObject(store, key, can.versions()), can));
     }
 
     /** Probes by reading the owner marker, and writes nothing. */
-    ProbeReport runReading() {
+    ProbeReport runReadOnly() {
         return run(_ -> {
-            skip(Action.PUT, ONLY_READ);
+            skip(Action.PUT, READ_ONLY_REASON);
             Optional<StoredObject> mark = step(Action.STAT, () -> store.stat(CloudRef.newest(TargetOwnership.MARKER)),
                     found -> found.length() + " bytes, the mark of the target's owner");
             if (mark.isPresent()) {
                 step(Action.READ, () -> read(mark.get(), 0, (int) mark.get().length()),
                         read -> read.position() + " bytes of it");
-                step(Action.LIST, () -> seeListed(mark.get()), _ -> "listed by its exact name");
-                List.of(Action.UPLOADS, Action.CONDITION, Action.DELETE).forEach(writing -> skip(writing, ONLY_READ));
+                step(Action.LIST, () -> checkListed(mark.get()), _ -> "listed by its exact name");
+                List.of(Action.UPLOADS, Action.CONDITION, Action.DELETE).forEach(writing -> skip(writing, READ_ONLY_REASON));
             }
             return Optional.empty();
         });
     }
 
     private ProbeReport run(Function<TargetCapabilities, Optional<String>> trial) {
-        Optional<List<TargetFinding>> findings = step(Action.INSPECT, store::inspect, ProbeRun::count);
+        Optional<List<TargetFinding>> findings = step(Action.INSPECT, store::inspect, ProbeRun::summarizeFindings);
         Optional<TargetCapabilities> can = findings.isEmpty()
                 ? Optional.empty()
                 : step(Action.CAPABILITIES, store::capabilities,
@@ -87,35 +87,35 @@ final class ProbeRun {
         return new ProbeReport(store.identity(), can, findings.orElse(List.of()), steps, left);
     }
 
-    private static String count(List<TargetFinding> findings) {
+    private static String summarizeFindings(List<TargetFinding> findings) {
         return findings.isEmpty() ? "found nothing" : "found " + findings.size() + " to look at";
     }
 
-    private Optional<String> withAnObject(ProbeObject object, TargetCapabilities can) {
+    private Optional<String> runObjectSteps(ProbeObject object, TargetCapabilities can) {
         Optional<StoredObject> put = step(Action.PUT, () -> object.put(PutCondition.ALWAYS),
                 stored -> stored.length() + " bytes as \"" + stored.key() + "\", with its digest");
         if (put.isPresent()) {
-            look(object, put.get());
+            runReadSteps(object, put.get());
             if (can.supports(PutCondition.Kind.IF_ABSENT)) {
-                step(Action.CONDITION, () -> seeRefused(object), _ -> "refused, since there is an object");
+                step(Action.CONDITION, () -> checkIfAbsentEnforced(object), _ -> "refused, since there is an object");
             } else {
                 skip(Action.CONDITION, "the target does not support conditional writes");
             }
-            step(Action.DELETE, () -> seeGone(object, put.get()), gone -> "removed \"" + gone + "\"");
+            step(Action.DELETE, () -> checkDelete(object, put.get()), gone -> "removed \"" + gone + "\"");
         }
         return object.cleanUp();
     }
 
-    private void look(ProbeObject object, StoredObject stored) {
-        step(Action.STAT, () -> seeSame(stored), same -> same.length() + " bytes, with the same digest");
-        step(Action.READ, () -> seeRange(object, stored),
+    private void runReadSteps(ProbeObject object, StoredObject stored) {
+        step(Action.STAT, () -> checkStat(stored), same -> same.length() + " bytes, with the same digest");
+        step(Action.READ, () -> checkRangeRead(object, stored),
                 length -> length + " bytes from the middle, as they were put");
-        step(Action.LIST, () -> seeListed(stored), _ -> "listed by its exact name");
-        step(Action.UPLOADS, () -> store.uploads(key.value(), ListCursor.START, PAGE),
+        step(Action.LIST, () -> checkListed(stored), _ -> "listed by its exact name");
+        step(Action.UPLOADS, () -> store.uploads(key.value(), ListCursor.START, PAGE_SIZE),
                 uploads -> uploads.uploads().size() + " of the probe");
     }
 
-    private StoredObject seeSame(StoredObject stored) throws CloudException {
+    private StoredObject checkStat(StoredObject stored) throws CloudException {
         StoredObject found = store.stat(stored.ref().ref());
         if (!found.provesSameAs(stored)) {
             throw new CloudException.Corrupt(
@@ -152,17 +152,17 @@ final class ProbeRun {
     }
 
     @SuppressWarnings("ByteBufferBackingArray") // read() allocates the buffer
-    private int seeRange(ProbeObject object, StoredObject stored) throws CloudException {
-        ByteBuffer read = read(stored, RANGE_AT, RANGE_BYTES);
-        if (read.hasRemaining() || !Arrays.equals(read.array(), object.bytes(RANGE_AT, RANGE_BYTES))) {
-            throw new CloudException.Corrupt("of " + RANGE_BYTES + " bytes at " + RANGE_AT + " of \"" + key + "\" came "
+    private int checkRangeRead(ProbeObject object, StoredObject stored) throws CloudException {
+        ByteBuffer read = read(stored, RANGE_OFFSET, RANGE_BYTES);
+        if (read.hasRemaining() || !Arrays.equals(read.array(), object.bytes(RANGE_OFFSET, RANGE_BYTES))) {
+            throw new CloudException.Corrupt("of " + RANGE_BYTES + " bytes at " + RANGE_OFFSET + " of \"" + key + "\" came "
                     + read.position() + ", or others than were put");
         }
         return RANGE_BYTES;
     }
 
-    private StoredObject seeListed(StoredObject stored) throws CloudException {
-        boolean listed = store.list(stored.key().value(), ListCursor.START, PAGE).items().stream()
+    private StoredObject checkListed(StoredObject stored) throws CloudException {
+        boolean listed = store.list(stored.key().value(), ListCursor.START, PAGE_SIZE).items().stream()
                 .anyMatch(item -> item instanceof Listing.Stored one
                         && one.ref().equals(stored.ref()) && one.length() == stored.length());
         if (!listed) {
@@ -172,7 +172,7 @@ final class ProbeRun {
     }
 
     /** Some services accept a condition without enforcing it. */
-    private CloudKey seeRefused(ProbeObject object) throws CloudException {
+    private CloudKey checkIfAbsentEnforced(ProbeObject object) throws CloudException {
         try {
             object.put(PutCondition.IF_ABSENT);
         } catch (CloudException.PreconditionFailed _) {
@@ -182,7 +182,7 @@ final class ProbeRun {
                 "the target overwrote an existing object, although it claims to support conditional writes");
     }
 
-    private CloudKey seeGone(ProbeObject object, StoredObject stored) throws CloudException {
+    private CloudKey checkDelete(ProbeObject object, StoredObject stored) throws CloudException {
         object.remove();
         try {
             store.stat(stored.ref().ref());
@@ -193,7 +193,7 @@ final class ProbeRun {
     }
 
     <T> Optional<T> step(Action action, Attempt<T> attempt, Function<T, String> words) {
-        if (store.isSilent()) {
+        if (store.hasHungCall()) {
             skip(action, "the target did not answer before");
             return Optional.empty();
         }
@@ -201,22 +201,22 @@ final class ProbeRun {
         Optional<T> result = Optional.empty();
         Outcome outcome;
         try {
-            T answered = attempt.make();
+            T answered = attempt.call();
             outcome = new ProbeStep.Done(words.apply(answered));
             result = Optional.of(answered);
         } catch (CloudException e) {
-            outcome = new ProbeStep.Failed(e.getMessage(), Remedy.of(action, e, letIn()));
+            outcome = new ProbeStep.Failed(e.getMessage(), Remedy.of(action, e, hasAnyStepSucceeded()));
         }
-        end(new ProbeStep(action, outcome, Duration.ofNanos(nanos.getAsLong() - begun)));
+        recordStep(new ProbeStep(action, outcome, Duration.ofNanos(nanos.getAsLong() - begun)));
         return result;
     }
 
-    private void end(ProbeStep step) {
+    private void recordStep(ProbeStep step) {
         steps.add(step);
-        told.accept(step);
+        listener.accept(step);
     }
 
-    private boolean letIn() {
+    private boolean hasAnyStepSucceeded() {
         return steps.stream().anyMatch(step -> step.outcome() instanceof ProbeStep.Done);
     }
 
@@ -225,7 +225,7 @@ final class ProbeRun {
     }
 
     void skip(Action action, String reason) {
-        end(new ProbeStep(action, new ProbeStep.Skipped(reason), Duration.ZERO));
+        recordStep(new ProbeStep(action, new ProbeStep.Skipped(reason), Duration.ZERO));
     }
 
     private void skipTheRest() {
@@ -238,18 +238,18 @@ final class ProbeRun {
 
     /** What an operator can do about a failed step. */
     private static final class Remedy {
-        private static final String RIGHTS = "(docs/reference/targets.md lists what is needed)";
+        private static final String PERMISSIONS_HINT = "(docs/reference/targets.md lists what is needed)";
 
         private Remedy() {}
 
-        /** @param letIn whether an earlier step succeeded, which shows that the credentials are valid */
-        static String of(Action action, CloudException fault, boolean letIn) {
+        /** @param authenticated whether an earlier step succeeded, which shows that the credentials are valid */
+        static String of(Action action, CloudException fault, boolean authenticated) {
             return switch (fault) {
-                case CloudException.AccessDenied _ -> letIn
+                case CloudException.AccessDenied _ -> authenticated
                         ? "the credentials are valid, but lack the permission to " + action.words()
                                 + ": allow that under its prefix "
-                                + RIGHTS
-                        : "the target denies access: correct its credentials, or allow them to use it " + RIGHTS;
+                                + PERMISSIONS_HINT
+                        : "the target denies access: correct its credentials, or allow them to use it " + PERMISSIONS_HINT;
                 case CloudException.Refused _ when action == Action.CONDITION ->
                     "two appliances could come to own such a target: use a service that enforces conditional writes";
                 case CloudException.Refused _ -> "create the bucket or folder, or correct the target's settings";

@@ -31,7 +31,7 @@ record ProbeSource(long length, CloudLabel label, boolean isAuthentic, long brea
         return new ProbeSource(length, label, isAuthentic, offset);
     }
 
-    static byte at(long offset) {
+    static byte byteAt(long offset) {
         long mixed = offset * 0x9E3779B97F4A7C15L;
         return (byte) ((mixed ^ mixed >>> 29) * 0xBF58476D1CE4E5B9L >>> 56);
     }
@@ -43,19 +43,19 @@ record ProbeSource(long length, CloudLabel label, boolean isAuthentic, long brea
 
     @Override
     public InputStream open(long offset) {
-        return new Bytes(offset, length);
+        return new GeneratedInput(offset, length);
     }
 
     @Override
     public InputStream openToSend(long offset) {
-        return new Bytes(offset, breaksAt);
+        return new GeneratedInput(offset, breaksAt);
     }
 
-    private final class Bytes extends BulkInput {
+    private final class GeneratedInput extends BulkInput {
         private final long end;
         private long position;
 
-        private Bytes(long position, long end) {
+        private GeneratedInput(long position, long end) {
             this.position = position;
             this.end = end;
         }
@@ -70,7 +70,7 @@ record ProbeSource(long length, CloudLabel label, boolean isAuthentic, long brea
             }
             int count = (int) Math.min(room, end - position);
             for (int i = 0; i < count; i++) {
-                target[offset + i] = at(position++);
+                target[offset + i] = byteAt(position++);
             }
             return count;
         }

@@ -16,7 +16,7 @@ class ProbeTimeout extends CallTimeout {
 
     @Override
     protected void admit() throws TimeoutException {
-        if (hasLeftBehind()) {
+        if (hasAbandonedCalls()) {
             throw new TimeoutException("the request was skipped, because the target did not answer before");
         }
     }

@@ -48,11 +48,11 @@ public final class TargetProbe {
      * Runs a probe and reports each step as it ends. Probes use unique keys, so they may run concurrently, even across
      * processes.
      */
-    public ProbeReport run(Depth depth, Consumer<ProbeStep> told) {
-        ProbeRun run = begin(told);
+    public ProbeReport run(Depth depth, Consumer<ProbeStep> listener) {
+        ProbeRun run = newRun(listener);
         ProbeReport basic = run.run();
         return depth == Depth.FULL
-                ? new FullProbe(store, FOLDER.child(UUID.randomUUID().toString()), run).after(basic)
+                ? new FullProbe(store, FOLDER.child(UUID.randomUUID().toString()), run).runAfter(basic)
                 : basic;
     }
 
@@ -62,8 +62,8 @@ public final class TargetProbe {
      *
      * @return the report with one more step
      */
-    public ProbeReport measureLine(ProbeReport before, Consumer<ProbeStep> told, Consumer<LineSpeed> measured) {
-        ProbeRun run = begin(told);
+    public ProbeReport measureLine(ProbeReport before, Consumer<ProbeStep> listener, Consumer<LineSpeed> measured) {
+        ProbeRun run = newRun(listener);
         Optional<String> left = before.left();
         if (before.steps().stream().anyMatch(step -> step.outcome() instanceof ProbeStep.Failed) || left.isPresent()) {
             run.skip(ProbeStep.Action.LINE, "a step before it failed");
@@ -83,16 +83,16 @@ public final class TargetProbe {
 
     /** Whether a probe wants this object stored in the class of packs, where a target keeps other objects in another one. */
     public static boolean isInClassOfPacks(CloudKey key) {
-        return key.value().startsWith(FOLDER + "/") && key.value().endsWith("/" + FullProbe.ARCHIVED);
+        return key.value().startsWith(FOLDER + "/") && key.value().endsWith("/" + FullProbe.PACK_CLASS_KEY);
     }
 
     /** Tests only the operations that a read-only site needs. */
-    public ProbeReport runReading(Consumer<ProbeStep> told) {
-        return begin(told).runReading();
+    public ProbeReport runReadOnly(Consumer<ProbeStep> listener) {
+        return newRun(listener).runReadOnly();
     }
 
-    private ProbeRun begin(Consumer<ProbeStep> told) {
+    private ProbeRun newRun(Consumer<ProbeStep> listener) {
         return new ProbeRun(new TimeLimitedCloudStore(store, timeout, timeout), nanos,
-                FOLDER.child(UUID.randomUUID().toString()), told);
+                FOLDER.child(UUID.randomUUID().toString()), listener);
     }
 }

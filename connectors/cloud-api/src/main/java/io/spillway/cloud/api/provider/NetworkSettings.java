@@ -23,7 +23,7 @@ public final class NetworkSettings {
     public static final String ENVIRONMENT = "environment";
     private static final String NONE = "none";
     /** A CA chain has few certificates. A whole system bundle would bloat the target's record. */
-    private static final int MOST_AUTHORITIES = 16;
+    private static final int MAX_AUTHORITIES = 16;
 
     private NetworkSettings() {}
 
@@ -58,10 +58,10 @@ public final class NetworkSettings {
     private static String authorities(String pem) throws InvalidTargetException {
         try {
             List<X509Certificate> certificates = Network.certificates(pem);
-            if (certificates.size() > MOST_AUTHORITIES) {
+            if (certificates.size() > MAX_AUTHORITIES) {
                 throw new InvalidTargetException(
                         "--ca holds " + certificates.size() + " certificates; give only those of the"
-                                + " service's CA, " + MOST_AUTHORITIES + " at most").forOption("ca");
+                                + " service's CA, " + MAX_AUTHORITIES + " at most").forOption("ca");
             }
             return Network.pem(certificates);
         } catch (IllegalArgumentException e) {

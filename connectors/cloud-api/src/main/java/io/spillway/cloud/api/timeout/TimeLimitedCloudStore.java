@@ -28,24 +28,24 @@ import io.spillway.line.timeout.CallTimeout;
 public class TimeLimitedCloudStore extends ForwardingCloudStore {
     private static final Duration RETRY_AFTER = Duration.ofSeconds(30);
 
-    private final CallTimeout brief;
-    private final CallTimeout lengthy;
+    private final CallTimeout shortTimeout;
+    private final CallTimeout longTimeout;
 
-    /** @param lengthy for calls whose duration grows with the size or number of objects */
-    public TimeLimitedCloudStore(CloudStore store, CallTimeout brief, CallTimeout lengthy) {
+    /** @param longTimeout for calls whose duration grows with the size or number of objects */
+    public TimeLimitedCloudStore(CloudStore store, CallTimeout shortTimeout, CallTimeout longTimeout) {
         super(store);
-        this.brief = brief;
-        this.lengthy = lengthy;
+        this.shortTimeout = shortTimeout;
+        this.longTimeout = longTimeout;
     }
 
     /** Whether a call that timed out is still running. */
-    public boolean isSilent() {
-        return brief.hasLeftBehind() || lengthy.hasLeftBehind();
+    public boolean hasHungCall() {
+        return shortTimeout.hasAbandonedCalls() || longTimeout.hasAbandonedCalls();
     }
 
-    private static <T> T limited(CallTimeout timeout, CallTimeout.Call<T, CloudException> call) throws CloudException {
+    private static <T> T callWithTimeout(CallTimeout timeout, CallTimeout.Call<T, CloudException> call) throws CloudException {
         try {
-            return CallTimeout.isTimed() ? call.make() : timeout.call(call, CloudException.class);
+            return CallTimeout.isTimed() ? call.invoke() : timeout.call(call, CloudException.class);
         } catch (TimeoutException e) {
             throw unavailable(e);
         }
@@ -59,7 +59,7 @@ public class TimeLimitedCloudStore extends ForwardingCloudStore {
     public CloudContent open(CloudRef ref, ReadRange range) throws CloudException {
         return CallTimeout.isTimed()
                 ? super.open(ref, range)
-                : TimeLimitedContent.open(brief, () -> super.open(ref, range), () -> {});
+                : TimeLimitedContent.open(shortTimeout, () -> super.open(ref, range), () -> {});
     }
 
     @Override
@@ -70,7 +70,7 @@ public class TimeLimitedCloudStore extends ForwardingCloudStore {
         }
         CompletableFuture<StoredObject> put;
         try {
-            put = lengthy.begin(() -> {
+            put = longTimeout.begin(() -> {
                 try {
                     return super.put(key, source, condition, journal);
                 } catch (IOException e) {
@@ -81,7 +81,7 @@ public class TimeLimitedCloudStore extends ForwardingCloudStore {
             throw unavailable(e);
         }
         try {
-            return lengthy.await(put, CloudException.class);
+            return longTimeout.await(put, CloudException.class);
         } catch (UncheckedIOException e) {
             throw Objects.requireNonNull(e.getCause());
         } catch (TimeoutException e) {
@@ -91,52 +91,52 @@ public class TimeLimitedCloudStore extends ForwardingCloudStore {
 
     @Override
     public TargetCapabilities capabilities() throws CloudException {
-        return limited(brief, super::capabilities);
+        return callWithTimeout(shortTimeout, super::capabilities);
     }
 
     @Override
     public List<TargetFinding> inspect() throws CloudException {
-        return limited(brief, super::inspect);
+        return callWithTimeout(shortTimeout, super::inspect);
     }
 
     @Override
     public Optional<Room> room() throws CloudException {
-        return limited(brief, super::room);
+        return callWithTimeout(shortTimeout, super::room);
     }
 
     @Override
     public StoredObject stat(CloudRef ref) throws CloudException {
-        return limited(lengthy, () -> super.stat(ref));
+        return callWithTimeout(longTimeout, () -> super.stat(ref));
     }
 
     @Override
     public StoredObject recorded(CloudRef ref) throws CloudException {
-        return limited(brief, () -> super.recorded(ref));
+        return callWithTimeout(shortTimeout, () -> super.recorded(ref));
     }
 
     @Override
     public Listing list(String prefix, ListCursor after, int limit) throws CloudException {
-        return limited(lengthy, () -> super.list(prefix, after, limit));
+        return callWithTimeout(longTimeout, () -> super.list(prefix, after, limit));
     }
 
     @Override
     public Optional<String> undeleteAdvice(CloudKey key) throws CloudException {
-        return limited(brief, () -> super.undeleteAdvice(key));
+        return callWithTimeout(shortTimeout, () -> super.undeleteAdvice(key));
     }
 
     @Override
     public UploadListing uploads(String prefix, ListCursor after, int limit) throws CloudException {
-        return limited(lengthy, () -> super.uploads(prefix, after, limit));
+        return callWithTimeout(longTimeout, () -> super.uploads(prefix, after, limit));
     }
 
     @Override
     public List<Removal> delete(List<ExactRef> refs) throws CloudException {
-        return limited(lengthy, () -> super.delete(refs));
+        return callWithTimeout(longTimeout, () -> super.delete(refs));
     }
 
     @Override
     public void cancel(UploadId upload) throws CloudException {
-        UploadId _ = limited(lengthy, () -> {
+        UploadId _ = callWithTimeout(longTimeout, () -> {
             super.cancel(upload);
             return upload;
         });

@@ -20,37 +20,37 @@ import org.jspecify.annotations.Nullable;
 public final class TimeLimitedContent implements CloudContent {
     private static final int BUFFER_BYTES = 512 << 10;
     /** Files are read into direct buffers without a further copy. They take 8 MiB at most. */
-    private static final Semaphore UNALLOCATED = new Semaphore(16);
-    private static final Deque<ByteBuffer> IDLE = new ConcurrentLinkedDeque<>();
+    private static final Semaphore DIRECT_BUFFER_PERMITS = new Semaphore(16);
+    private static final Deque<ByteBuffer> BUFFER_POOL = new ConcurrentLinkedDeque<>();
     /** The heap buffer size, for short bodies and when no direct buffer is free. */
     private static final int HEAP_BYTES = 128 << 10;
 
     private final CallTimeout timeout;
-    private final Runnable late;
+    private final Runnable onTimeout;
     private final CloudContent content;
     private final long length;
     private ByteBuffer current;
     private @Nullable ByteBuffer spare;
     /** The read into {@link #spare}, which owns that buffer and the next two fields while it runs. */
-    private @Nullable CompletableFuture<ByteBuffer> ahead;
+    private @Nullable CompletableFuture<ByteBuffer> pendingRead;
     private long fetched;
     private @Nullable CloudException failure;
     private boolean closed;
 
-    private TimeLimitedContent(CallTimeout timeout, Runnable late, CloudContent content) {
+    private TimeLimitedContent(CallTimeout timeout, Runnable onTimeout, CloudContent content) {
         this.timeout = timeout;
-        this.late = late;
+        this.onTimeout = onTimeout;
         this.content = content;
         this.length = content.length();
-        this.current = fetch(buffer(length));
+        this.current = fetch(acquireBuffer(length));
     }
 
-    /** @param late runs when the open or a read times out, which then throws {@link CloudException.Unavailable} */
+    /** @param onTimeout runs when the open or a read times out, which then throws {@link CloudException.Unavailable} */
     public static CloudContent open(CallTimeout timeout, CallTimeout.Call<CloudContent, CloudException> open,
-            Runnable late) throws CloudException {
+            Runnable onTimeout) throws CloudException {
         try {
             CompletableFuture<CloudContent> opening = timeout
-                    .begin(() -> new TimeLimitedContent(timeout, late, open.make()));
+                    .begin(() -> new TimeLimitedContent(timeout, onTimeout, open.invoke()));
             try {
                 return timeout.await(opening, CloudException.class);
             } catch (TimeoutException e) {
@@ -58,30 +58,30 @@ public final class TimeLimitedContent implements CloudContent {
                 throw e;
             }
         } catch (TimeoutException e) {
-            throw givenUp(e, late);
+            throw reportTimeout(e, onTimeout);
         }
     }
 
-    private static CloudException givenUp(TimeoutException e, Runnable late) {
+    private static CloudException reportTimeout(TimeoutException e, Runnable onTimeout) {
         if (!Thread.currentThread().isInterrupted()) {
-            late.run();
+            onTimeout.run();
         }
         return TimeLimitedCloudStore.unavailable(e);
     }
 
-    private static ByteBuffer buffer(long wanted) {
-        ByteBuffer idle = IDLE.pollFirst();
+    private static ByteBuffer acquireBuffer(long wanted) {
+        ByteBuffer idle = BUFFER_POOL.pollFirst();
         if (idle != null) {
             return idle;
         }
-        return wanted > HEAP_BYTES / 8 && UNALLOCATED.tryAcquire()
+        return wanted > HEAP_BYTES / 8 && DIRECT_BUFFER_PERMITS.tryAcquire()
                 ? ByteBuffer.allocateDirect(BUFFER_BYTES)
                 : ByteBuffer.allocate((int) Math.min(wanted, HEAP_BYTES));
     }
 
     private static void release(@Nullable ByteBuffer buffer) {
         if (buffer != null && buffer.isDirect()) {
-            IDLE.addFirst(buffer);
+            BUFFER_POOL.addFirst(buffer);
         }
     }
 
@@ -115,15 +115,15 @@ public final class TimeLimitedContent implements CloudContent {
         }
         try {
             readAhead();
-            while (!current.hasRemaining() && ahead != null) {
-                ByteBuffer next = timeout.await(ahead, CloudException.class);
+            while (!current.hasRemaining() && pendingRead != null) {
+                ByteBuffer next = timeout.await(pendingRead, CloudException.class);
                 spare = current;
                 current = next;
-                ahead = null;
+                pendingRead = null;
                 readAhead();
             }
         } catch (TimeoutException e) {
-            throw givenUp(e, late);
+            throw reportTimeout(e, onTimeout);
         }
         if (!current.hasRemaining()) {
             if (failure != null) {
@@ -138,10 +138,10 @@ public final class TimeLimitedContent implements CloudContent {
     }
 
     private void readAhead() throws TimeoutException {
-        if (ahead == null && failure == null && fetched < length) {
-            ByteBuffer into = spare == null ? buffer(length - fetched) : spare;
+        if (pendingRead == null && failure == null && fetched < length) {
+            ByteBuffer into = spare == null ? acquireBuffer(length - fetched) : spare;
             spare = into;
-            ahead = timeout.begin(() -> fetch(into));
+            pendingRead = timeout.begin(() -> fetch(into));
         }
     }
 
@@ -150,10 +150,10 @@ public final class TimeLimitedContent implements CloudContent {
         if (!closed) {
             closed = true;
             release(current);
-            if (ahead == null) {
+            if (pendingRead == null) {
                 closeContent();
             } else {
-                var _ = ahead.whenComplete((_, _) -> closeContent());
+                var _ = pendingRead.whenComplete((_, _) -> closeContent());
             }
         }
     }

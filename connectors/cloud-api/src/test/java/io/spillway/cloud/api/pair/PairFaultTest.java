@@ -107,7 +107,7 @@ final class PairFaultTest {
         put(first, large);
         FaultyCloudStore emptied = emptied(first);
         var journal = new InMemoryUploadJournal();
-        journal.record(new UploadId(KEY, PairedReader.UPLOAD));
+        journal.record(new UploadId(KEY, PairedReader.PAIR_UPLOAD_ID));
 
         new PairedCloudStore(emptied, second).put(KEY, large, PutCondition.ALWAYS, journal);
 

@@ -108,7 +108,7 @@ final class TargetProbeTest {
         ProbeReport report = new TargetProbe(new FaultyCloudStore(target,
                 FaultRule.onEvery(CloudOperation.PUT, Fault.denied()),
                 FaultRule.onEvery(CloudOperation.UPLOADS, Fault.denied()),
-                FaultRule.onEvery(CloudOperation.DELETE, Fault.denied()))).runReading(_ -> {});
+                FaultRule.onEvery(CloudOperation.DELETE, Fault.denied()))).runReadOnly(_ -> {});
         assertThat(report.usable()).isTrue();
         assertThat(report.steps()).extracting(ProbeStep::action)
                 .containsExactlyElementsOf(Action.of(TargetProbe.Depth.BASIC));
@@ -257,8 +257,8 @@ final class TargetProbeTest {
         List<ProbeStep> told = new ArrayList<>();
         ProbeReport report = new TargetProbe(store, System::nanoTime, new ProbeTimeout() {
             @Override
-            protected void keepWaiting(Duration waited) throws TimeoutException {
-                super.keepWaiting(hangs.getCount() > 0 ? Duration.ZERO : LIMIT);
+            protected void checkDeadline(Duration waited) throws TimeoutException {
+                super.checkDeadline(hangs.getCount() > 0 ? Duration.ZERO : LIMIT);
             }
         }).run(TargetProbe.Depth.BASIC, told::add);
 

@@ -43,22 +43,22 @@ public final class AccessSettings {
 
     private final Containers containers;
     private final IamApi iam;
-    private final Ownership standard;
+    private final Ownership defaultOwnership;
 
-    /** @param standard the ownership of a new bucket that asks for none */
-    public AccessSettings(Containers containers, IamApi iam, Ownership standard) {
+    /** @param defaultOwnership the ownership of a new bucket that asks for none */
+    public AccessSettings(Containers containers, IamApi iam, Ownership defaultOwnership) {
         this.iam = iam;
         this.containers = containers;
-        this.standard = standard;
+        this.defaultOwnership = defaultOwnership;
     }
 
     /** Checks a CreateBucket request, and returns the documents that the bucket needs. */
-    public Map<String, String> ofNewBucket(S3Call call) throws S3Exception {
+    public Map<String, String> documentsForNewBucket(S3Call call) throws S3Exception {
         Map<String, String> documents = new TreeMap<>();
-        if (standard != Ownership.BucketOwnerEnforced) {
+        if (defaultOwnership != Ownership.BucketOwnerEnforced) {
             documents.put(BucketAccess.PUBLIC_ACCESS, BucketAccess.DELETED);
             documents.put(BucketAccess.OWNERSHIP,
-                    standard == Ownership.ObjectWriter ? BucketAccess.DELETED : standard.name());
+                    defaultOwnership == Ownership.ObjectWriter ? BucketAccess.DELETED : defaultOwnership.name());
         }
         Optional<String> asked = call.header(OWNERSHIP);
         if (asked.isPresent()) {
@@ -74,7 +74,7 @@ public final class AccessSettings {
         if (acl.grantsToOthers() && !access.hasAcls()) {
             throw aclWithOwnership();
         }
-        if (acl.isPublic() && access.has(Block.BlockPublicAcls)) {
+        if (acl.isPublic() && access.isBlockEnabled(Block.BlockPublicAcls)) {
             throw new S3Exception(S3ErrorCode.ACL_WITH_PUBLIC_ACCESS_BLOCK,
                     "A new bucket blocks public ACLs; create it, delete its public access block, then put the ACL");
         }
@@ -113,9 +113,9 @@ public final class AccessSettings {
             String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body(call))).toString()
                     .replaceFirst("^\uFEFF", "");
             AccessPolicy policy = BucketAccess.parse(text);
-            policy.requireAbout(call.bucket().local());
+            policy.requireResourcesIn(call.bucket().localName());
             requirePrincipals(policy, call.owner());
-            if (policy.isPublic() && read(call).has(Block.BlockPublicPolicy)) {
+            if (policy.isPublic() && read(call).isBlockEnabled(Block.BlockPublicPolicy)) {
                 throw new ObjectStoreException.PublicAccessBlocked(Block.BlockPublicPolicy);
             }
             store(call, BucketAccess.POLICY, text);
@@ -177,7 +177,7 @@ public final class AccessSettings {
             throw S3Exception.invalidRequest("Must specify at least one configuration.");
         }
         do {
-            Block block = constant(Block.class, xml.name());
+            Block block = parseEnum(Block.class, xml.name());
             switch (xml.text().strip().toLowerCase(Locale.ROOT)) {
                 case "true" -> blocks.add(block);
                 case "false" -> blocks.remove(block);
@@ -207,14 +207,14 @@ public final class AccessSettings {
                 throw XmlInput.malformed("expected " + element);
             }
         }
-        Ownership ownership = constant(Ownership.class, xml.text().strip());
+        Ownership ownership = parseEnum(Ownership.class, xml.text().strip());
         boolean moreInRule = xml.nextChild();
         if (moreInRule || xml.nextChild()) {
             throw XmlInput.malformed("there must be one Rule with one ObjectOwnership");
         }
         BucketAccess access = read(call);
         if (ownership == Ownership.BucketOwnerEnforced
-                && access.effective(access.storedAcl(), call.owner()).grantsToOthers()) {
+                && access.effectiveAcl(access.storedAcl(), call.owner()).grantsToOthers()) {
             throw aclWithOwnership();
         }
         store(call, BucketAccess.OWNERSHIP, ownership.name());
@@ -236,7 +236,7 @@ public final class AccessSettings {
     }
 
     private static S3Exception missing(S3Call call, S3ErrorCode code, String what) {
-        return new S3Exception(code, "The bucket has no " + what).detail("BucketName", call.bucket().local());
+        return new S3Exception(code, "The bucket has no " + what).detail("BucketName", call.bucket().localName());
     }
 
     static byte[] body(S3Call call) throws S3Exception, IOException {
@@ -245,7 +245,7 @@ public final class AccessSettings {
                 : new byte[0];
     }
 
-    static <E extends Enum<E>> E constant(Class<E> type, String name) throws S3Exception {
+    static <E extends Enum<E>> E parseEnum(Class<E> type, String name) throws S3Exception {
         try {
             return Enum.valueOf(type, name);
         } catch (IllegalArgumentException _) {

@@ -26,7 +26,7 @@ public final class AclSyntax {
 
     private AclSyntax() {}
 
-    private static String spelt(Enum<?> constant) {
+    private static String headerSpelling(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
@@ -45,15 +45,15 @@ public final class AclSyntax {
         if (canned.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(Stream.of(Acl.Canned.values()).filter(known -> spelt(known).equals(canned.get())).findFirst()
+        return Optional.of(Stream.of(Acl.Canned.values()).filter(known -> headerSpelling(known).equals(canned.get())).findFirst()
                 .orElseThrow(() -> S3Exception.invalidArgument("x-amz-acl", canned.get(),
-                        "x-amz-acl must be one of " + Stream.of(Acl.Canned.values()).map(AclSyntax::spelt).toList())));
+                        "x-amz-acl must be one of " + Stream.of(Acl.Canned.values()).map(AclSyntax::headerSpelling).toList())));
     }
 
     private static Acl.Request grants(Headers headers) throws S3Exception {
         List<Acl.Grant> grants = new ArrayList<>();
         for (Acl.Permission permission : Acl.Permission.values()) {
-            for (String item : headers.get(GRANT + spelt(permission)).map(text -> text.split(",", -1))
+            for (String item : headers.get(GRANT + headerSpelling(permission)).map(text -> text.split(",", -1))
                     .orElse(new String[0])) {
                 String[] pair = item.split("=", 2);
                 grants.add(new Acl.Grant(
@@ -61,10 +61,10 @@ public final class AclSyntax {
                         permission));
             }
         }
-        return limited(grants);
+        return requireGrantLimit(grants);
     }
 
-    private static Acl.Request limited(List<Acl.Grant> grants) throws S3Exception {
+    private static Acl.Request requireGrantLimit(List<Acl.Grant> grants) throws S3Exception {
         if (grants.size() > MAX_GRANTS) {
             throw malformed("an ACL has at most " + MAX_GRANTS + " grants");
         }
@@ -83,7 +83,7 @@ public final class AclSyntax {
             grants.add(new Acl.Grant(grantee(names.getFirst().name(), names.getFirst().text()),
                     Acl.Permission.valueOf(grant.required("Permission"))));
         }
-        return limited(grants);
+        return requireGrantLimit(grants);
     }
 
     private static String grantee(String type, String value) throws S3Exception {
@@ -111,7 +111,7 @@ public final class AclSyntax {
                 missing.remove(xml.name());
                 switch (xml.name()) {
                     case "Owner" -> {
-                        if (!party(xml).equals(owner.value())) {
+                        if (!readOwnerOrGrantee(xml).equals(owner.value())) {
                             throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "An ACL cannot change the owner");
                         }
                     }
@@ -129,7 +129,7 @@ public final class AclSyntax {
         if (!missing.isEmpty()) {
             throw malformed("it lacks " + String.join(" and ", missing));
         }
-        return limited(grants);
+        return requireGrantLimit(grants);
     }
 
     private static Acl.Grant grant(XmlInput xml) throws S3Exception {
@@ -140,7 +140,7 @@ public final class AclSyntax {
         String permission = "";
         while (xml.nextChild()) {
             switch (xml.name()) {
-                case "Grantee" -> grantee = party(xml);
+                case "Grantee" -> grantee = readOwnerOrGrantee(xml);
                 case "Permission" -> permission = xml.text().strip();
                 default -> throw malformed("unknown element " + xml.name());
             }
@@ -148,10 +148,10 @@ public final class AclSyntax {
         if (grantee.isEmpty()) {
             throw malformed("a Grant needs a Grantee");
         }
-        return new Acl.Grant(grantee, AccessSettings.constant(Acl.Permission.class, permission));
+        return new Acl.Grant(grantee, AccessSettings.parseEnum(Acl.Permission.class, permission));
     }
 
-    private static String party(XmlInput xml) throws S3Exception {
+    private static String readOwnerOrGrantee(XmlInput xml) throws S3Exception {
         List<String> named = new ArrayList<>();
         while (xml.nextChild()) {
             String type = xml.name();

@@ -25,28 +25,28 @@ public final class Acls {
         this.store = store;
     }
 
-    public S3Response getOfBucket(S3Call call) throws ObjectStoreException {
+    public S3Response getBucketAcl(S3Call call) throws ObjectStoreException {
         Optional<String> stored = store.setting(call.context(), call.bucket(), Acl.NAME);
-        return S3Response.xml(AclSyntax.write(call.configuration().access().effective(stored, call.owner())));
+        return S3Response.xml(AclSyntax.write(call.configuration().access().effectiveAcl(stored, call.owner())));
     }
 
-    public S3Response putOfBucket(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        store.configure(call.context(), call.bucket(), Acl.NAME, requested(call, call.owner()).encode(call.owner()));
+    public S3Response putBucketAcl(S3Call call) throws S3Exception, ObjectStoreException, IOException {
+        store.configure(call.context(), call.bucket(), Acl.NAME, readRequestedAcl(call, call.owner()).encode(call.owner()));
         return S3Response.of(200);
     }
 
-    public S3Response getOfObject(S3Call call) throws S3Exception, ObjectStoreException {
+    public S3Response getObjectAcl(S3Call call) throws S3Exception, ObjectStoreException {
         ObjectStat object = store.stat(call.context(), call.object());
         return S3Response.xml(AclSyntax.write(call.aclOf(object))).of(object.publicId());
     }
 
-    public S3Response putOfObject(S3Call call) throws S3Exception, ObjectStoreException, IOException {
+    public S3Response putObjectAcl(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         ObjectStat object = store.stat(call.context(), call.object());
-        store.setAcl(call.context(), object.ref(), requested(call, call.aclOf(object).owner()));
+        store.setAcl(call.context(), object.ref(), readRequestedAcl(call, call.aclOf(object).owner()));
         return S3Response.of(200).of(object.publicId());
     }
 
-    private Acl requested(S3Call call, AccountName owner) throws S3Exception, ObjectStoreException, IOException {
+    private Acl readRequestedAcl(S3Call call, AccountName owner) throws S3Exception, ObjectStoreException, IOException {
         byte[] body = AccessSettings.body(call);
         Optional<Acl.Request> inHeaders = call.context().access().acl();
         if (inHeaders.isPresent() == body.length > 0) {
@@ -62,7 +62,7 @@ public final class Acls {
             throw new ObjectStoreException.AclsDisabled();
         }
         Acl acl = asked.resolve(owner, call.owner());
-        if (acl.isPublic() && bucket.has(BucketAccess.Block.BlockPublicAcls)) {
+        if (acl.isPublic() && bucket.isBlockEnabled(BucketAccess.Block.BlockPublicAcls)) {
             throw new ObjectStoreException.PublicAccessBlocked(BucketAccess.Block.BlockPublicAcls);
         }
         return acl;

@@ -29,9 +29,9 @@ public final class EarlyChecks {
         if (call.context().access().permissions().isEmpty()) {
             return;
         }
-        boolean exists = call.path().inBucket().isPresent() && call.operation() != S3Operation.CREATE_BUCKET;
+        boolean exists = call.path().bucketName().isPresent() && call.operation() != S3Operation.CREATE_BUCKET;
         if (call.request().principal().isAnonymous()) {
-            if (!exists || call.configuration().access().isPlain() || SIGNED_ONLY.contains(call.operation())) {
+            if (!exists || call.configuration().access().hasNoPolicyOrAcls() || SIGNED_ONLY.contains(call.operation())) {
                 throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "Access Denied: the request is not signed");
             }
             if (call.query().names().stream().anyMatch(name -> name.startsWith("response-"))) {
@@ -39,7 +39,7 @@ public final class EarlyChecks {
                         .invalidRequest("Request specific response headers cannot be used for anonymous GET requests.");
             }
         }
-        boolean readsObject = call.path().ofKey().isPresent() && call.operation().method().equals("GET");
+        boolean readsObject = call.path().objectKey().isPresent() && call.operation().method().equals("GET");
         for (String selector : call.operation().selectors()) {
             if (!call.request().signs(selector) && !readsObject && !UNSIGNED_SELECTORS.contains(selector)) {
                 throw new S3Exception(S3ErrorCode.ACCESS_DENIED,
@@ -52,11 +52,11 @@ public final class EarlyChecks {
         if (call.headers().has("x-amz-source-expected-bucket-owner")) {
             requireOwner(call, "x-amz-source-expected-bucket-owner", containers
                     .configuration(CopySource.parse(call.header("x-amz-copy-source").orElse("")).container()
-                            .in(call.namespace()))
+                            .inNamespace(call.namespace()))
                     .owner());
         }
         // An inventory's body has a condition key.
-        if (exists && call.path().ofKey().isEmpty() && call.operation().method().equals("PUT")
+        if (exists && call.path().objectKey().isEmpty() && call.operation().method().equals("PUT")
                 && call.operation() != S3Operation.PUT_BUCKET_INVENTORY_CONFIGURATION) {
             containers.statContainer(call.context(), call.bucket());
         }

@@ -15,16 +15,16 @@ import io.spillway.gateway.s3.request.Headers;
 public record RelayedClient(InetAddress address, boolean secure) {
     public static final String HEADER = "spillway-relayed-for";
     /** Known only to this process, so that no other sender can claim an address. */
-    private static final Secret PROOF = new Secret(UUID.randomUUID().toString());
+    private static final Secret PROCESS_TOKEN = new Secret(UUID.randomUUID().toString());
 
     public String header() {
-        return PROOF.reveal() + " " + address.getHostAddress() + " " + secure;
+        return PROCESS_TOKEN.reveal() + " " + address.getHostAddress() + " " + secure;
     }
 
     /** Parses the relayed client from its header, or returns empty unless this process wrote the header. */
     public static Optional<RelayedClient> of(Headers headers) {
         return headers.get(HEADER).map(value -> value.split(" ", 3))
-                .filter(parts -> parts.length == 3 && !parts[0].isEmpty() && PROOF.equals(new Secret(parts[0])))
+                .filter(parts -> parts.length == 3 && !parts[0].isEmpty() && PROCESS_TOKEN.equals(new Secret(parts[0])))
                 .map(parts -> new RelayedClient(InetAddress.ofLiteral(parts[1]), Boolean.parseBoolean(parts[2])));
     }
 }

@@ -37,7 +37,7 @@ public final class S3Access {
             S3Operation.COMPLETE_MULTIPART_UPLOAD, S3Operation.RENAME_OBJECT, S3Operation.RENAME_PREFIX,
             S3Operation.UPDATE_METADATA);
     /** These ACLs grant nothing to a third account, so S3 requires no further permission. */
-    private static final Set<Acl.Request> HARMLESS = Set.of(Acl.Canned.PRIVATE, Acl.Canned.BUCKET_OWNER_READ,
+    private static final Set<Acl.Request> OWNER_ONLY_ACLS = Set.of(Acl.Canned.PRIVATE, Acl.Canned.BUCKET_OWNER_READ,
             Acl.Canned.BUCKET_OWNER_FULL_CONTROL);
     private static final DateTimeFormatter SIGNED_AT = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssX");
 
@@ -72,28 +72,28 @@ public final class S3Access {
         Optional<Acl.Request> acl = operation.method().startsWith("P")
                 ? AclSyntax.ofHeaders(headers)
                 : Optional.empty();
-        boolean grants = acl.filter(asked -> !HARMLESS.contains(asked)).isPresent();
+        boolean grants = acl.filter(asked -> !OWNER_ONLY_ACLS.contains(asked)).isPresent();
         Consumer<ConditionKeys> keys = all -> addKeys(operation, request, arrival, all);
         if (NEW_OBJECT.contains(operation)) {
             Tags tags = operation != S3Operation.COPY_OBJECT
-                    || RequestAttributes.replaces(headers, "x-amz-tagging-directive")
+                    || RequestAttributes.isReplaceDirective(headers, "x-amz-tagging-directive")
                             ? TagRules.ofNewObject(headers)
                             : Tags.NONE;
             ObjectLock lock = LockRules.ofNewObject(headers);
-            need(needed, grants, "s3:PutObjectAcl");
-            need(needed, !tags.pairs().isEmpty(), "s3:PutObjectTagging");
-            need(needed, lock.retention().isPresent(), "s3:PutObjectRetention");
-            need(needed, lock.hold().isPresent(), "s3:PutObjectLegalHold");
+            addPermissionIf(needed, grants, "s3:PutObjectAcl");
+            addPermissionIf(needed, !tags.pairs().isEmpty(), "s3:PutObjectTagging");
+            addPermissionIf(needed, lock.retention().isPresent(), "s3:PutObjectRetention");
+            addPermissionIf(needed, lock.hold().isPresent(), "s3:PutObjectLegalHold");
             keys = keys.andThen(all -> {
                 all.addRequestTags(tags.pairs());
                 lock.retention().ifPresent(retention -> all.addRetention(retention.mode().name(), retention.until()));
                 lock.hold().ifPresent(hold -> all.add("s3:object-lock-legal-hold", hold));
             });
         } else if (operation == S3Operation.CREATE_BUCKET) {
-            need(needed, grants, "s3:PutBucketAcl");
-            need(needed, headers.has(AccessSettings.OWNERSHIP), "s3:PutBucketOwnershipControls");
-            need(needed, LockRules.ofNewBucket(headers), "s3:PutBucketObjectLockConfiguration");
-            need(needed, LockRules.ofNewBucket(headers), "s3:PutBucketVersioning");
+            addPermissionIf(needed, grants, "s3:PutBucketAcl");
+            addPermissionIf(needed, headers.has(AccessSettings.OWNERSHIP), "s3:PutBucketOwnershipControls");
+            addPermissionIf(needed, LockRules.isLockRequested(headers), "s3:PutBucketObjectLockConfiguration");
+            addPermissionIf(needed, LockRules.isLockRequested(headers), "s3:PutBucketVersioning");
         }
         if (operation != S3Operation.COPY_OBJECT && operation != S3Operation.UPLOAD_PART_COPY) {
             return new AccessRequest(needed, Optional.empty(), keys, acl);
@@ -107,7 +107,7 @@ public final class S3Access {
                 acl);
     }
 
-    private static void need(List<String> needed, boolean applies, String permission) {
+    private static void addPermissionIf(List<String> needed, boolean applies, String permission) {
         if (applies) {
             needed.add(permission);
         }

@@ -65,7 +65,7 @@ public final class RequestVerifier {
         requireScope(claim, "s3");
         requireTime(claim);
         requireSignedHeaders(head, claim);
-        AccessKey key = key(head, claim.scope().keyId());
+        AccessKey key = findAccessKey(head, claim.scope().keyId());
         String region = endpoints.regionOf(key.account().namespace());
         if (!claim.scope().region().equals(region)) {
             throw malformed(claim, "the region '" + claim.scope().region() + "' is wrong; expecting '" + region + "'")
@@ -73,13 +73,13 @@ public final class RequestVerifier {
         }
         SigningKey signing = signingKeys.of(key, claim.scope());
         if (!signing.verifies(claim.stringToSign(head), claim.signature())) {
-            throw mismatch(key.id()).detail("StringToSign", claim.stringToSign(head))
+            throw signatureMismatch(key.id()).detail("StringToSign", claim.stringToSign(head))
                     .detail("CanonicalRequest", claim.canonicalRequest(head));
         }
-        signingKeys.keep(key, claim.scope(), signing);
+        signingKeys.put(key, claim.scope(), signing);
         Payload payload = Payload.parse(claim.payload());
-        RequestHead meant = claim.expires().isPresent() ? head.withHeadersOfQuery() : head;
-        return new VerifiedRequest(meant, key.principal(), payload,
+        RequestHead effective = claim.expires().isPresent() ? head.withHeadersOfQuery() : head;
+        return new VerifiedRequest(effective, key.principal(), payload,
                 chunks(payload, signing, claim));
     }
 
@@ -97,19 +97,19 @@ public final class RequestVerifier {
         String signature = field(fields, v4 ? "x-amz-signature" : "signature");
         if (v4) {
             SignatureClaim.Scope scope = formScope(head, fields);
-            AccessKey key = key(head, scope.keyId());
+            AccessKey key = findAccessKey(head, scope.keyId());
             if (!signingKeys.of(key, scope).verifies(policy, signature)) {
-                throw mismatch(key.id());
+                throw signatureMismatch(key.id());
             }
             return new VerifiedRequest(head, key.principal(), new Payload.Unsigned(), Optional.empty());
         }
         if (!presignedV2) {
             throw S3Exception.invalidRequest("Signature Version 2 is disabled (s3.presigned-v2); use AWS4-HMAC-SHA256");
         }
-        AccessKey key = key(head, field(fields, "awsaccesskeyid"));
+        AccessKey key = findAccessKey(head, field(fields, "awsaccesskeyid"));
         if (!MessageDigest.isEqual(SignatureV2.sign(key.secret(), policy),
                 signature.getBytes(StandardCharsets.UTF_8))) {
-            throw mismatch(key.id());
+            throw signatureMismatch(key.id());
         }
         return new VerifiedRequest(
                 new RequestHead(head.method(), head.path(), head.query(),
@@ -153,14 +153,14 @@ public final class RequestVerifier {
             throw new S3Exception(S3ErrorCode.ACCESS_DENIED, "Query-string authentication requires the Signature,"
                     + " Expires and AWSAccessKeyId parameters; Expires must be a number of seconds since 1970");
         }
-        AccessKey key = key(head, head.query().get(SignatureV2.KEY_ID).orElse(""));
+        AccessKey key = findAccessKey(head, head.query().get(SignatureV2.KEY_ID).orElse(""));
         String host = ResourcePath.virtualHost(head, endpoints.domainOf(head)).map(bucket -> "/" + bucket).orElse("");
         if (!SignatureV2.verifies(key.secret(), head, host)) {
-            throw mismatch(key.id()).detail("StringToSign", SignatureV2.stringToSign(head, host));
+            throw signatureMismatch(key.id()).detail("StringToSign", SignatureV2.stringToSign(head, host));
         }
         for (String name : head.headers().names()) {
             if (name.startsWith("x-spillway-")) {
-                throw unsigned(name);
+                throw unsignedHeaderError(name);
             }
         }
         Instant end = Instant.ofEpochSecond(Long.parseLong(expires));
@@ -202,7 +202,7 @@ public final class RequestVerifier {
                 .orElseThrow(() -> new IamException(IamException.Code.INVALID_TOKEN,
                         "The access key does not exist, is disabled or has expired."));
         if (!SigningKey.derive(key.secret(), scope).verifies(claim.stringToSign(head), claim.signature())) {
-            throw mismatch(scope.keyId());
+            throw signatureMismatch(scope.keyId());
         }
         return Optional.of(new IamApi.Signer(scope.keyId(), token));
     }
@@ -222,7 +222,7 @@ public final class RequestVerifier {
     private NamespaceName claimedNamespace(RequestHead head, String keyId) {
         try {
             if (!keyId.isEmpty() && !endpoints.namespaces().all().isEmpty()) {
-                return key(head, keyId).account().namespace();
+                return findAccessKey(head, keyId).account().namespace();
             }
         } catch (S3Exception _) {
             // Verification reports the unknown key.
@@ -234,11 +234,11 @@ public final class RequestVerifier {
         return head.headers().single("x-amz-security-token").or(() -> head.query().get("X-Amz-Security-Token"));
     }
 
-    private AccessKey key(RequestHead head, String id) throws S3Exception {
-        return key(id, token(head));
+    private AccessKey findAccessKey(RequestHead head, String id) throws S3Exception {
+        return findAccessKey(id, token(head));
     }
 
-    private AccessKey key(String id, Optional<String> token) throws S3Exception {
+    private AccessKey findAccessKey(String id, Optional<String> token) throws S3Exception {
         try {
             return keys.find(id, token.filter(text -> !text.isEmpty()).map(Secret::new))
                     .orElseThrow(() -> new S3Exception(S3ErrorCode.INVALID_ACCESS_KEY_ID,
@@ -315,15 +315,15 @@ public final class RequestVerifier {
             throw malformed(claim, "the header host must be signed");
         }
         for (String name : head.headers().names()) {
-            boolean meant = name.startsWith("x-amz-") || name.startsWith("x-spillway-");
+            boolean mustBeSigned = name.startsWith("x-amz-") || name.startsWith("x-spillway-");
             // The payload hash is signed anyway, as the last line of the canonical request.
-            if (meant && !name.equals("x-amz-content-sha256") && !claim.signedHeaders().contains(name)) {
-                throw unsigned(name);
+            if (mustBeSigned && !name.equals("x-amz-content-sha256") && !claim.signedHeaders().contains(name)) {
+                throw unsignedHeaderError(name);
             }
         }
     }
 
-    private static S3Exception unsigned(String header) {
+    private static S3Exception unsignedHeaderError(String header) {
         return new S3Exception(S3ErrorCode.ACCESS_DENIED,
                 "There were headers present in the request which were not signed").detail("HeadersNotSigned", header);
     }
@@ -339,7 +339,7 @@ public final class RequestVerifier {
                 .detail("ServerTime", clock.instant().toString());
     }
 
-    private static S3Exception mismatch(String keyId) {
+    private static S3Exception signatureMismatch(String keyId) {
         return new S3Exception(S3ErrorCode.SIGNATURE_DOES_NOT_MATCH,
                 "The request signature we calculated does not match the signature you provided."
                         + " Check your key and signing method.")

@@ -183,14 +183,14 @@ record SignatureClaim(Scope scope, List<String> signedHeaders, String signature,
         List<String> names = signedHeaders();
         for (String name : names) {
             String value = head.headers().get(name).orElse("");
-            text.append(name).append(':').append(oneSpace(value.strip())).append('\n');
+            text.append(name).append(':').append(collapseSpaces(value.strip())).append('\n');
         }
         text.append('\n').append(String.join(";", names)).append('\n').append(payload());
         return text.toString();
     }
 
     /** Collapses runs of spaces, which few values have. */
-    private static String oneSpace(String value) {
+    private static String collapseSpaces(String value) {
         return value.contains("  ") ? value.replaceAll(" +", " ") : value;
     }
 

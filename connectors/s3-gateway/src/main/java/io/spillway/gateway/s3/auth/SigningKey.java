@@ -48,29 +48,29 @@ final class SigningKey {
      */
     static final class Cache {
         /** Exceeds the number of keys used in a day. A full cache is cleared. */
-        private static final int MOST = 1024;
+        private static final int MAX_ENTRIES = 1024;
 
-        private final Map<SignatureClaim.Scope, Derived> kept = new ConcurrentHashMap<>();
+        private final Map<SignatureClaim.Scope, Derived> byScope = new ConcurrentHashMap<>();
 
         /** A signing key with its source secret, which may be replaced under the same key ID. */
         private record Derived(Secret from, SigningKey key) {}
 
         SigningKey of(AccessKey key, SignatureClaim.Scope scope) {
-            Derived derived = kept.get(scope);
+            Derived derived = byScope.get(scope);
             return derived != null && derived.from().equals(key.secret())
                     ? derived.key()
                     : SigningKey.derive(key.secret(), scope);
         }
 
-        void keep(AccessKey key, SignatureClaim.Scope scope, SigningKey signing) {
-            Derived derived = kept.get(scope);
+        void put(AccessKey key, SignatureClaim.Scope scope, SigningKey signing) {
+            Derived derived = byScope.get(scope);
             if (derived != null && derived.from().equals(key.secret())) {
                 return;
             }
-            if (kept.size() >= MOST) {
-                kept.clear();
+            if (byScope.size() >= MAX_ENTRIES) {
+                byScope.clear();
             }
-            kept.put(scope, new Derived(key.secret(), signing));
+            byScope.put(scope, new Derived(key.secret(), signing));
         }
     }
 }

@@ -54,7 +54,7 @@ final class AwsChunkedReader implements BodyReader {
             return -1;
         }
         int start = target.position();
-        int count = in.bytes(target, leftInChunk);
+        int count = in.readBytes(target, leftInChunk);
         leftInChunk -= count;
         if (framing.signatures().isPresent()) {
             digest.update(target.duplicate().flip().position(start));
@@ -72,7 +72,7 @@ final class AwsChunkedReader implements BodyReader {
     }
 
     private void nextChunk() throws IOException {
-        String line = in.line();
+        String line = in.readLine();
         ChunkHeader header = framing.signatures().isPresent() ? ChunkHeader.signed(line) : ChunkHeader.unsigned(line);
         signature = header.signature();
         if (header.size() > unannounced) {
@@ -120,7 +120,7 @@ final class AwsChunkedReader implements BodyReader {
     }
 
     private void requireEmptyLine() throws IOException {
-        if (!in.line().isEmpty()) {
+        if (!in.readLine().isEmpty()) {
             throw new BodyException(S3ErrorCode.INCOMPLETE_BODY, "A chunk is not followed by CR LF");
         }
     }

@@ -23,7 +23,7 @@ import io.spillway.gateway.s3.request.Headers;
 
 /** The body of a verified request, as the store reads it. */
 public final class ClientBody implements ObjectSource {
-    private static final int FIRST_PIECE = 8 << 10;
+    private static final int INITIAL_BUFFER_BYTES = 8 << 10;
     /** Covers the body, its parsed form and the response, where escaping can turn one character into six. */
     private static final int HEAP_PER_BYTE = 8;
 
@@ -121,7 +121,7 @@ public final class ClientBody implements ObjectSource {
     }
 
     @Override
-    public boolean isChecked() {
+    public boolean hasChecksum() {
         return !checksums.values().isEmpty() || checksums.inTrailer().isPresent();
     }
 
@@ -134,13 +134,13 @@ public final class ClientBody implements ObjectSource {
     public byte[] readSmall(int limit, HeapBudget.Share heap) throws S3Exception, IOException {
         requireAtMost(length.orElse(0), limit);
         // One byte more than announced, so that the end is always read and its checks run.
-        int most = (int) length.orElse(limit) + 1;
-        ByteBuffer bytes = ByteBuffer.allocate(Math.min(most, FIRST_PIECE));
+        int maxBytes = (int) length.orElse(limit) + 1;
+        ByteBuffer bytes = ByteBuffer.allocate(Math.min(maxBytes, INITIAL_BUFFER_BYTES));
         boolean more = true;
-        while (more && bytes.position() < most) {
+        while (more && bytes.position() < maxBytes) {
             if (!bytes.hasRemaining()) {
-                int larger = Math.min(most, 2 * bytes.capacity());
-                heap.hold(bytes.capacity() + larger);
+                int larger = Math.min(maxBytes, 2 * bytes.capacity());
+                heap.reserve(bytes.capacity() + larger);
                 bytes = ByteBuffer.allocate(larger).put(bytes.flip());
             }
             more = read(bytes) >= 0;
@@ -151,9 +151,9 @@ public final class ClientBody implements ObjectSource {
             throw new S3Exception(S3ErrorCode.INCOMPLETE_BODY,
                     "You did not provide the number of bytes specified by the Content-Length HTTP header");
         }
-        heap.hold(received * HEAP_PER_BYTE);
+        heap.reserve(received * HEAP_PER_BYTE);
         byte[] body = Arrays.copyOf(bytes.array(), (int) received);
-        SmallChecksums.verify(body, expected());
+        SmallChecksums.verify(body, expectedChecksums());
         return body;
     }
 
@@ -165,7 +165,7 @@ public final class ClientBody implements ObjectSource {
     }
 
     @Override
-    public Optional<ChecksumAlgorithm> announced() {
+    public Optional<ChecksumAlgorithm> announcedAlgorithm() {
         return checksums.additional();
     }
 
@@ -180,12 +180,12 @@ public final class ClientBody implements ObjectSource {
     }
 
     @Override
-    public Map<ChecksumAlgorithm, byte[]> expected() {
+    public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
         Map<ChecksumAlgorithm, byte[]> expected = new EnumMap<>(ChecksumAlgorithm.class);
         expected.putAll(checksums.values());
         chunked.flatMap(AwsChunkedReader::trailer)
                 .ifPresent(
-                        value -> expected.merge(checksums.inTrailer().orElseThrow(), value, ExpectedChecksums::both));
+                        value -> expected.merge(checksums.inTrailer().orElseThrow(), value, ExpectedChecksums::mergeMd5));
         return expected;
     }
 
@@ -194,7 +194,7 @@ public final class ClientBody implements ObjectSource {
         private final BodyReader raw;
         private final byte[] expected;
         private final MessageDigest digest = Digests.sha256();
-        private boolean proven;
+        private boolean verified;
 
         HashedReader(BodyReader raw, byte[] expected) {
             this.raw = raw;
@@ -203,7 +203,7 @@ public final class ClientBody implements ObjectSource {
 
         @Override
         public int read(ByteBuffer target) throws IOException {
-            if (proven) {
+            if (verified) {
                 return -1;
             }
             int start = target.position();
@@ -214,7 +214,7 @@ public final class ClientBody implements ObjectSource {
                 throw new BodyException(S3ErrorCode.X_AMZ_CONTENT_SHA256_MISMATCH,
                         "The provided 'x-amz-content-sha256' header does not match what was computed.");
             } else {
-                proven = true;
+                verified = true;
             }
             return count;
         }

@@ -14,17 +14,17 @@ import io.spillway.gateway.s3.fair.FairShares;
  * bypasses the heap and is not counted.
  */
 public final class HeapBudget {
-    private static final int UNIT = 1 << 10;
+    private static final int UNIT_BYTES = 1 << 10;
 
     private final FairShares units;
-    private final Duration patience;
+    private final Duration timeout;
 
-    /** @param patience how long a request waits for memory before it fails with SlowDown */
-    public HeapBudget(long bytes, Duration patience) {
+    /** @param timeout how long a request waits for memory before it fails with SlowDown */
+    public HeapBudget(long bytes, Duration timeout) {
         // An extra quarter is reserved for accounts that use very little, such as one ordinary listing or delete.
-        int all = Math.clamp(bytes * 4 / 5 / UNIT, 1, Integer.MAX_VALUE / 4);
+        int all = Math.clamp(bytes * 4 / 5 / UNIT_BYTES, 1, Integer.MAX_VALUE / 4);
         this.units = new FairShares(all, Math.ceilDiv(all, 64));
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /** The memory reserved by one request. It is not thread-safe. */
@@ -41,31 +41,31 @@ public final class HeapBudget {
          *
          * @throws S3Exception if the memory does not become free in time
          */
-        public void hold(long bytes) throws S3Exception, IOException {
+        public void reserve(long bytes) throws S3Exception, IOException {
             int wanted = units(bytes);
             if (wanted > held) {
-                take(wanted - held);
+                acquireUnits(wanted - held);
                 held = wanted;
             }
         }
 
         /** Shrinks the reservation to at most this many bytes. */
-        public void keep(long bytes) {
+        public void shrinkTo(long bytes) {
             int wanted = units(bytes);
             if (wanted < held) {
-                units.giveBack(account, held - wanted);
+                units.release(account, held - wanted);
                 held = wanted;
             }
         }
 
         private int units(long bytes) {
-            return (int) Math.min(units.most(), Math.ceilDiv(bytes, UNIT));
+            return (int) Math.min(units.maxPerAccount(), Math.ceilDiv(bytes, UNIT_BYTES));
         }
 
-        private void take(int more) throws S3Exception, IOException {
+        private void acquireUnits(int more) throws S3Exception, IOException {
             try {
-                if (!units.take(account, more, patience)) {
-                    throw StoreErrors.retryLater(S3ErrorCode.SLOW_DOWN, "Please reduce your request rate.", patience);
+                if (!units.tryAcquire(account, more, timeout)) {
+                    throw StoreErrors.retryLater(S3ErrorCode.SLOW_DOWN, "Please reduce your request rate.", timeout);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -75,7 +75,7 @@ public final class HeapBudget {
 
         @Override
         public void close() {
-            keep(0);
+            shrinkTo(0);
         }
     }
 }

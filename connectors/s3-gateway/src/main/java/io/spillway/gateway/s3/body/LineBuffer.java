@@ -18,7 +18,7 @@ final class LineBuffer {
     }
 
     /** The next line without its CR LF. */
-    String line() throws IOException {
+    String readLine() throws IOException {
         StringBuilder line = new StringBuilder(96);
         while (true) {
             char c = (char) (next() & 0xff);
@@ -34,16 +34,16 @@ final class LineBuffer {
     }
 
     /** Reads between one and {@code limit} bytes of a chunk. */
-    int bytes(ByteBuffer target, long limit) throws IOException {
-        int most = (int) Math.min(limit, target.remaining());
+    int readBytes(ByteBuffer target, long limit) throws IOException {
+        int maxBytes = (int) Math.min(limit, target.remaining());
         if (ahead.hasRemaining()) {
-            int count = Math.min(most, ahead.remaining());
+            int count = Math.min(maxBytes, ahead.remaining());
             target.put(ahead.slice(ahead.position(), count));
             ahead.position(ahead.position() + count);
             return count;
         }
         int outer = target.limit();
-        target.limit(target.position() + most);
+        target.limit(target.position() + maxBytes);
         try {
             int count = raw.read(target);
             if (count < 0) {

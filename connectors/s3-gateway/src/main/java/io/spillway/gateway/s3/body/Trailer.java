@@ -23,14 +23,14 @@ final class Trailer {
         String canonical = "";
         if (announced.isPresent()) {
             String name = ChecksumNames.header(announced.get());
-            String text = value(lines.line(), name);
+            String text = value(lines.readLine(), name);
             canonical = name + ":" + text + "\n";
             value = Optional.of(decode(announced.get(), name, text));
         }
         if (signatures.isPresent()) {
-            verify(signatures.get(), canonical, value(lines.line(), SIGNATURE));
+            verify(signatures.get(), canonical, value(lines.readLine(), SIGNATURE));
         }
-        if (!lines.line().isEmpty()) {
+        if (!lines.readLine().isEmpty()) {
             throw malformed("it contains undeclared headers");
         }
         return value;

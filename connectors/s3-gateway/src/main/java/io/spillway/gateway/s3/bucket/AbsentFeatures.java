@@ -35,7 +35,7 @@ public final class AbsentFeatures {
         return switch (call.operation().method()) {
             case "DELETE" -> S3Response.of(204);
             case "GET" -> throw new S3Exception(S3ErrorCode.REPLICATION_CONFIGURATION_NOT_FOUND,
-                    "The replication configuration was not found").detail("BucketName", call.bucket().local());
+                    "The replication configuration was not found").detail("BucketName", call.bucket().localName());
             default -> throw new S3Exception(S3ErrorCode.NOT_IMPLEMENTED,
                     "Replication rules per bucket are not implemented. An operator can replicate to a second site"
                             + " instead; see: spillway site --help");

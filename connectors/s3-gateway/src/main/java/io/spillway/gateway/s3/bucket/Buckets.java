@@ -31,7 +31,7 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 public final class Buckets {
     /** The region whose buckets have no location constraint, for the sake of S3's history. */
     private static final String UNNAMED_REGION = "us-east-1";
-    private static final int MAX_CONFIGURATION = 64 << 10;
+    private static final int MAX_BODY_BYTES = 64 << 10;
     private static final int MAX_BUCKETS = 10_000;
     private static final String ENABLED = "Enabled";
     private static final String SUSPENDED = "Suspended";
@@ -47,7 +47,7 @@ public final class Buckets {
     }
 
     public S3Response create(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        NewBucket wanted = configuration(call);
+        NewBucket wanted = readCreateConfiguration(call);
         return create(call.with(wanted::addKeys), wanted.tags());
     }
 
@@ -66,9 +66,9 @@ public final class Buckets {
     private S3Response create(S3Call call, Tags tags) throws S3Exception, ObjectStoreException {
         RequestAttributes.requireOrdinaryBucket(call.headers());
         Optional<StoragePolicyName> policy = RequestAttributes.storagePolicy(call.headers());
-        Map<String, String> documents = access.ofNewBucket(call);
+        Map<String, String> documents = access.documentsForNewBucket(call);
         try {
-            if (LockRules.ofNewBucket(call.headers())) {
+            if (LockRules.isLockRequested(call.headers())) {
                 containers.createLockingContainer(call.context(), call.bucket(), policy);
             } else {
                 containers.createContainer(call.context(), call.bucket(), policy);
@@ -78,23 +78,23 @@ public final class Buckets {
                     || wouldChange(call)) {
                 throw e;
             }
-            return withArn(call).with("location", "/" + call.bucket().local());
+            return withArn(call).with("location", "/" + call.bucket().localName());
         }
         access.initialise(call, documents);
         if (!tags.equals(Tags.NONE)) {
             containers.tagContainer(call.context(), call.bucket(), tags);
         }
-        return withArn(call).with("location", "/" + call.bucket().local());
+        return withArn(call).with("location", "/" + call.bucket().localName());
     }
 
     /** In us-east-1, S3 accepts a repeated creation and resets the ACL. Here it succeeds only if nothing would change. */
     private static boolean wouldChange(S3Call call) throws S3Exception, ObjectStoreException {
         BucketAccess existing = call.configuration().access();
         String ownership = existing.ownership().orElse(BucketAccess.Ownership.ObjectWriter).name();
-        return LockRules.ofNewBucket(call.headers())
+        return LockRules.isLockRequested(call.headers())
                 || !call.header("x-amz-object-ownership").orElse(ownership).equals(ownership)
                 || call.context().access().acl().filter(acl -> !acl.equals(Acl.Canned.PRIVATE)).isPresent()
-                || !existing.effective(existing.storedAcl(), call.owner()).equals(Acl.privateTo(call.owner()));
+                || !existing.effectiveAcl(existing.storedAcl(), call.owner()).equals(Acl.privateTo(call.owner()));
     }
 
     public S3Response head(S3Call call) throws ObjectStoreException {
@@ -103,7 +103,7 @@ public final class Buckets {
     }
 
     private static S3Response withArn(S3Call call) {
-        return S3Response.of(200).with("x-amz-bucket-arn", "arn:aws:s3:::" + call.bucket().local());
+        return S3Response.of(200).with("x-amz-bucket-arn", "arn:aws:s3:::" + call.bucket().localName());
     }
 
     public S3Response delete(S3Call call) throws ObjectStoreException {
@@ -130,7 +130,7 @@ public final class Buckets {
 
     public S3Response setVersioning(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         Optional<Versioning> wanted = Optional.empty();
-        XmlInput xml = XmlInput.open(call.body().readSmall(MAX_CONFIGURATION, call.heap()), "VersioningConfiguration");
+        XmlInput xml = XmlInput.open(call.body().readSmall(MAX_BODY_BYTES, call.heap()), "VersioningConfiguration");
         while (xml.nextChild()) {
             String name = xml.name();
             String value = xml.text().strip();
@@ -161,20 +161,20 @@ public final class Buckets {
         String after = call.query().get("continuation-token").orElse("");
         int limit = limit(call.query().get("max-buckets"));
         List<ContainerStat> matching = containers.listContainers(call.context()).stream()
-                .filter(stat -> stat.name().local().startsWith(prefix.orElse("")))
+                .filter(stat -> stat.name().localName().startsWith(prefix.orElse("")))
                 .filter(_ -> call.query().get("bucket-region").orElse(region).equals(region))
-                .filter(stat -> stat.name().local().compareTo(after) > 0).toList();
+                .filter(stat -> stat.name().localName().compareTo(after) > 0).toList();
         List<ContainerStat> page = matching.subList(0, Math.min(limit, matching.size()));
         XmlOutput xml = XmlOutput.result("ListAllMyBucketsResult");
         String account = call.account().value();
         xml.open("Owner").element("ID", account).element("DisplayName", account).close().open("Buckets");
         for (ContainerStat stat : page) {
-            xml.open("Bucket").element("Name", stat.name().local())
+            xml.open("Bucket").element("Name", stat.name().localName())
                     .element("CreationDate", HttpDates.xml(stat.created())).element("BucketRegion", region).close();
         }
         xml.close();
         if (page.size() < matching.size()) {
-            xml.element("ContinuationToken", page.getLast().name().local());
+            xml.element("ContinuationToken", page.getLast().name().localName());
         }
         return S3Response.xml(xml.element("Prefix", prefix));
     }
@@ -192,9 +192,9 @@ public final class Buckets {
     }
 
     /** Reads the body of CreateBucket: refuses another region, and returns the tags that the bucket is to have. */
-    private NewBucket configuration(S3Call call) throws S3Exception, IOException {
+    private NewBucket readCreateConfiguration(S3Call call) throws S3Exception, IOException {
         byte[] document = call.headers().has("content-length") || call.headers().has("transfer-encoding")
-                ? call.body().readSmall(MAX_CONFIGURATION, call.heap())
+                ? call.body().readSmall(MAX_BODY_BYTES, call.heap())
                 : new byte[0];
         Tags tags = Tags.NONE;
         String location = "";

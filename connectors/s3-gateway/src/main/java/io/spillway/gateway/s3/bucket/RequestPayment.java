@@ -32,7 +32,7 @@ public final class RequestPayment {
 
     /** Stores a document only while the requester pays. */
     public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        XmlElement configuration = DOCUMENT.receive(call);
+        XmlElement configuration = DOCUMENT.parseRequestBody(call);
         if (configuration.required("Payer").equals("Requester")) {
             return DOCUMENT.put(containers, call, configuration);
         }
@@ -42,7 +42,7 @@ public final class RequestPayment {
 
     public static boolean isCharged(S3Call call) throws ObjectStoreException {
         return call.headers().has("x-amz-request-payer") && !call.request().principal().isAnonymous()
-                && call.path().inBucket().isPresent() && call.operation() != S3Operation.CREATE_BUCKET
+                && call.path().bucketName().isPresent() && call.operation() != S3Operation.CREATE_BUCKET
                 && call.configuration().access().requesterPays() && !call.owner().equals(call.account());
     }
 }

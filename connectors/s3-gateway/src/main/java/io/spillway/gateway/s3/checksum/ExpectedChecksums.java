@@ -43,13 +43,13 @@ public record ExpectedChecksums(Map<ChecksumAlgorithm, byte[]> values, Optional<
         Optional<ChecksumAlgorithm> additional = inTrailer.or(() -> values.keySet().stream().findFirst());
         Optional<String> md5 = headers.single("content-md5");
         if (md5.isPresent()) {
-            values.merge(ChecksumAlgorithm.MD5, md5(md5.get()), ExpectedChecksums::both);
+            values.merge(ChecksumAlgorithm.MD5, md5(md5.get()), ExpectedChecksums::mergeMd5);
         }
         return new ExpectedChecksums(Map.copyOf(values), inTrailer, additional);
     }
 
     /** Combines Content-MD5 with {@code x-amz-checksum-md5}. If they differ, no body matches the result. */
-    public static byte[] both(byte[] first, byte[] second) {
+    public static byte[] mergeMd5(byte[] first, byte[] second) {
         return Arrays.equals(first, second) ? first : new byte[0];
     }
 

@@ -42,11 +42,11 @@ public final class Cors {
     public S3Response get(S3Call call) throws S3Exception, ObjectStoreException {
         return DOCUMENT.get(containers, call).orElseThrow(
                 () -> new S3Exception(S3ErrorCode.NO_SUCH_CORS_CONFIGURATION, "The CORS configuration does not exist")
-                        .detail("BucketName", call.bucket().local()));
+                        .detail("BucketName", call.bucket().localName()));
     }
 
     public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        XmlElement configuration = DOCUMENT.receive(call);
+        XmlElement configuration = DOCUMENT.parseRequestBody(call);
         if (configuration.children().size() > MAX_RULES) {
             throw S3Exception.invalidRequest("A CORS configuration can have at most " + MAX_RULES + " rules.");
         }
@@ -71,7 +71,7 @@ public final class Cors {
         if (isFromDashboard(call.request().head())) {
             return S3Response.of(200, FOR_DASHBOARD);
         }
-        XmlElement rules = DOCUMENT.in(containers.configuration(call.bucket()).documents())
+        XmlElement rules = DOCUMENT.findIn(containers.configuration(call.bucket()).documents())
                 .orElseThrow(() -> forbidden(call, method, "CORS is not enabled for this bucket."));
         return S3Response.of(200, match(rules, call.request().head()).orElseThrow(() -> forbidden(call, method,
                 "This CORS request is not allowed. No rule of the bucket matches its origin, method and headers.")));
@@ -82,7 +82,7 @@ public final class Cors {
         if (isFromDashboard(head)) {
             return FOR_DASHBOARD;
         }
-        return DOCUMENT.in(containers.configuration(bucket).documents()).flatMap(rules -> match(rules, head))
+        return DOCUMENT.findIn(containers.configuration(bucket).documents()).flatMap(rules -> match(rules, head))
                 .orElse(Map.of());
     }
 
@@ -107,6 +107,6 @@ public final class Cors {
 
     private static S3Exception forbidden(S3Call call, String method, String reason) {
         return new S3Exception(S3ErrorCode.ACCESS_FORBIDDEN, "CORSResponse: " + reason).detail("Method", method)
-                .detail("ResourceType", call.path().ofKey().isPresent() ? "OBJECT" : "BUCKET");
+                .detail("ResourceType", call.path().objectKey().isPresent() ? "OBJECT" : "BUCKET");
     }
 }

@@ -40,7 +40,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 /** Runs the S3 operations on a bucket's settings against a copy in memory. They check and normalise each document as they do for clients. */
 public final class BucketDraft {
     /** The largest document, with its parsed form. */
-    private static final long HEAP = 16 << 20;
+    private static final long HEAP_BYTES = 16 << 20;
 
     private final ContainerName bucket;
     private final AccountPrincipal owner;
@@ -126,12 +126,12 @@ public final class BucketDraft {
                 .with(Map.of("content-length", Integer.toString(body.length),
                         "x-amz-checksum-crc32", Base64.getEncoder().encodeToString(
                                 ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array())));
-        RequestHead head = RequestHead.parse(method, "/" + bucket.local() + "?" + query, headers);
+        RequestHead head = RequestHead.parse(method, "/" + bucket.localName() + "?" + query, headers);
         var path = new ResourcePath.Bucket(bucket);
         S3Operation operation = S3Operation.of(head, path);
         // Otherwise a DELETE of a subresource that has none would be routed to the bucket.
-        operation.requireUnderstood(head, false);
-        try (HeapBudget.Share heap = new HeapBudget(HEAP, Duration.ZERO).new Share(owner.account())) {
+        operation.requireSupportedParameters(head, false);
+        try (HeapBudget.Share heap = new HeapBudget(HEAP_BYTES, Duration.ZERO).new Share(owner.account())) {
             return operations.dispatch(new S3Call(operation,
                     new VerifiedRequest(head, owner, new Payload.Unsigned(), Optional.empty()), context, path,
                     Channels.newChannel(new ByteArrayInputStream(body))::read, heap,
@@ -146,7 +146,7 @@ public final class BucketDraft {
         }
 
         @Override
-        public boolean takesObjects(NamespaceName namespace, String storageClass) {
+        public boolean acceptsObjects(NamespaceName namespace, String storageClass) {
             return false;
         }
 

@@ -69,7 +69,7 @@ final class DraftSettings implements Containers {
         BucketAccess before = real.configuration(bucket).access();
         BucketAccess after = BucketAccess.of(documents);
         if (changes.containsKey(BucketAccess.PUBLIC_ACCESS)
-                && Stream.of(BucketAccess.Block.values()).filter(before::has).allMatch(after::has)) {
+                && Stream.of(BucketAccess.Block.values()).filter(before::isBlockEnabled).allMatch(after::isBlockEnabled)) {
             Objects.requireNonNull(changes.remove(BucketAccess.PUBLIC_ACCESS)).store();
         }
         for (String setting : changes.keySet().stream()

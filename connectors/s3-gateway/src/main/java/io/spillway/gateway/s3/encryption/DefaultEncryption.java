@@ -32,7 +32,7 @@ public final class DefaultEncryption {
                 .map(BucketEncryption::parse)
                 .orElseThrow(() -> new S3Exception(S3ErrorCode.NO_ENCRYPTION_CONFIGURATION,
                         "The server side encryption configuration was not found")
-                        .detail("BucketName", call.bucket().local()));
+                        .detail("BucketName", call.bucket().localName()));
         XmlOutput xml = XmlOutput.result(ROOT).open("Rule");
         rule.byDefault()
                 .ifPresent(encryption -> xml.open(BY_DEFAULT)
@@ -97,7 +97,7 @@ public final class DefaultEncryption {
         if (algorithm.isEmpty()) {
             throw XmlInput.malformed("SSEAlgorithm is missing");
         }
-        return EncryptionHeaders.managed(algorithm, keyId, "", false);
+        return EncryptionHeaders.parseManagedEncryption(algorithm, keyId, "", false);
     }
 
     private static String oneOf(XmlInput xml, String... legal) throws S3Exception {

@@ -50,13 +50,13 @@ public final class EncryptionHeaders {
     }
 
     /** The context of a write, with the encryption that it requests. */
-    public static RequestContext ofWrite(S3Call call) throws S3Exception {
+    public static RequestContext writeContext(S3Call call) throws S3Exception {
         Headers headers = call.headers();
         if (!hasAny(headers, SSE) && !hasAny(headers, SOURCE)) {
             return call.context();
         }
         Optional<SecretKey> key = customerKey(headers, CUSTOMER);
-        Optional<Encryption> managed = managed(headers);
+        Optional<Encryption> managed = parseManagedEncryption(headers);
         if (key.isPresent() && managed.isPresent()) {
             throw invalid("A customer-provided key is incompatible with the encryption method specified");
         }
@@ -65,16 +65,16 @@ public final class EncryptionHeaders {
     }
 
     /** The context of a read, with its customer key. */
-    public static RequestContext ofRead(S3Call call) throws S3Exception {
+    public static RequestContext readContext(S3Call call) throws S3Exception {
         if (call.headers().has(SSE)) {
             throw invalid(SSE + " header is not supported for this operation.");
         }
-        return ofWrite(call);
+        return writeContext(call);
     }
 
     /** Returns an object's metadata, for which S3 demands the customer key too. */
     public static ObjectStat stat(S3Call call, ObjectReader objects) throws S3Exception, ObjectStoreException {
-        RequestContext context = ofRead(call);
+        RequestContext context = readContext(call);
         ObjectStat stat = objects.stat(context, call.object());
         var _ = Envelope.checkCustomerKey(Envelope.of(stat.attributes()), context.encryption().key());
         return stat;
@@ -82,7 +82,7 @@ public final class EncryptionHeaders {
 
     /** S3 treats a wrong key for a copy's source as a bad request, and as denied only on a read. */
     public static void requireSourceKey(S3Call call, ObjectStat source) throws S3Exception {
-        Optional<SecretKey> key = ofWrite(call).encryption().sourceKey();
+        Optional<SecretKey> key = writeContext(call).encryption().sourceKey();
         try {
             if (key.isPresent()) {
                 var _ = Envelope.checkCustomerKey(Envelope.of(source.attributes()), key);
@@ -97,17 +97,17 @@ public final class EncryptionHeaders {
         return !rest.isEmpty() && rest.first().startsWith(prefix);
     }
 
-    private static Optional<Encryption> managed(Headers headers) throws S3Exception {
+    private static Optional<Encryption> parseManagedEncryption(Headers headers) throws S3Exception {
         Optional<String> algorithm = headers.single(SSE);
         if (algorithm.isEmpty() && !headers.has(KEY_ID) && !headers.has(CONTEXT)) {
             return Optional.empty();
         }
         return Optional.of(
-                managed(algorithm.orElse(AES256), headers.single(KEY_ID).orElse(""), headers.single(CONTEXT).orElse(""),
+                parseManagedEncryption(algorithm.orElse(AES256), headers.single(KEY_ID).orElse(""), headers.single(CONTEXT).orElse(""),
                         Boolean.parseBoolean(headers.single(BUCKET_KEY).orElse(""))));
     }
 
-    public static Encryption managed(String algorithm, String keyId, String context, boolean bucketKey)
+    public static Encryption parseManagedEncryption(String algorithm, String keyId, String context, boolean bucketKey)
             throws S3Exception {
         Encryption.Kind kind = switch (algorithm) {
             case AES256 -> Encryption.Kind.S3;

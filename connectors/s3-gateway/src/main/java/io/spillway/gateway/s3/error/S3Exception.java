@@ -9,7 +9,7 @@ import java.util.Optional;
 /** A request that is answered with one of S3's errors. Anything unchecked is a bug and answers InternalError. */
 public final class S3Exception extends Exception {
     /** The elements in which S3 names what it refuses. */
-    private static final List<String> REFUSED = List.of("Header", "HeadersNotSigned", "ArgumentName");
+    private static final List<String> REJECTED_NAME_ELEMENTS = List.of("Header", "HeadersNotSigned", "ArgumentName");
 
     private final S3ErrorCode code;
     private final Map<String, String> details;
@@ -49,8 +49,8 @@ public final class S3Exception extends Exception {
     }
 
     /** Returns the name of the rejected header, parameter or argument, if any. */
-    public Optional<String> refused() {
-        return REFUSED.stream().filter(details::containsKey).map(details::get).findFirst();
+    public Optional<String> rejectedName() {
+        return REJECTED_NAME_ELEMENTS.stream().filter(details::containsKey).map(details::get).findFirst();
     }
 
     public String text() {

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class StoreErrors {
     private static final Logger LOG = LoggerFactory.getLogger(StoreErrors.class);
     /** Causes that are hidden from clients are logged at most once a minute. */
-    private static final AtomicLong LOGGED = new AtomicLong(Long.MIN_VALUE);
+    private static final AtomicLong LAST_LOGGED_MINUTE = new AtomicLong(Long.MIN_VALUE);
 
     private StoreErrors() {}
 
@@ -43,10 +43,10 @@ public final class StoreErrors {
                 error(S3ErrorCode.NO_SUCH_BUCKET, e).detail("BucketName", absent.name());
             case ObjectStoreException.ContainerNotEmpty _ -> new S3Exception(S3ErrorCode.BUCKET_NOT_EMPTY,
                     "The bucket you tried to delete is not empty: " + text(e));
-            case ObjectStoreException.NoSuchKey absent -> absent.marker().map(marker -> marked(error(
+            case ObjectStoreException.NoSuchKey absent -> absent.marker().map(marker -> withDeleteMarkerHeaders(error(
                     S3ErrorCode.NO_SUCH_KEY, e), marker)).orElseGet(() -> error(S3ErrorCode.NO_SUCH_KEY, e))
                     .detail("Key", absent.key());
-            case ObjectStoreException.IsDeleteMarker there -> marked(new S3Exception(S3ErrorCode.METHOD_NOT_ALLOWED,
+            case ObjectStoreException.IsDeleteMarker there -> withDeleteMarkerHeaders(new S3Exception(S3ErrorCode.METHOD_NOT_ALLOWED,
                     "The specified method is not allowed against this resource.").detail("ResourceType",
                             "DeleteMarker"),
                     there.marker()).header("allow", "DELETE").header("last-modified",
@@ -96,7 +96,7 @@ public final class StoreErrors {
         };
     }
 
-    private static S3Exception marked(S3Exception error, DeleteMarker marker) {
+    private static S3Exception withDeleteMarkerHeaders(S3Exception error, DeleteMarker marker) {
         return error.header("x-amz-delete-marker", "true").header("x-amz-version-id", marker.id().toString());
     }
 
@@ -129,7 +129,7 @@ public final class StoreErrors {
     private static String text(ObjectStoreException e) {
         String text = e.clientMessage();
         long minute = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
-        if (!text.equals(e.getMessage()) && LOGGED.getAndSet(minute) != minute) {
+        if (!text.equals(e.getMessage()) && LAST_LOGGED_MINUTE.getAndSet(minute) != minute) {
             LOG.warn("A client's request failed: {}", e.getMessage());
         }
         return text;

@@ -22,57 +22,57 @@ public final class FairShares {
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<Object, Integer> held = new HashMap<>();
     /** The waiters in arrival order, at most one per connection. */
-    private final Set<Waiting> waiting = new LinkedHashSet<>();
+    private final Set<Waiter> waiting = new LinkedHashSet<>();
     /** The free units; negative while reserved units are in use. */
     private int free;
-    private final int kept;
-    private final int least;
-    private final int most;
+    private final int reserve;
+    private final int minPerAccount;
+    private final int maxPerAccount;
 
-    private static final class Waiting {
+    private static final class Waiter {
         private final Object account;
         private final int units;
-        private final Condition called;
+        private final Condition wakeUp;
         private boolean admitted;
 
-        Waiting(Object account, int units, Condition called) {
+        Waiter(Object account, int units, Condition wakeUp) {
             this.account = account;
             this.units = units;
-            this.called = called;
+            this.wakeUp = wakeUp;
         }
     }
 
-    /** @param least the units that each account is guaranteed while the reserve lasts */
-    public FairShares(int units, int least) {
+    /** @param minPerAccount the units that each account is guaranteed while the reserve lasts */
+    public FairShares(int units, int minPerAccount) {
         free = units;
-        kept = units / 4;
-        this.least = least;
-        most = Math.ceilDiv(units * SHARE, SHARE + 1);
+        reserve = units / 4;
+        this.minPerAccount = minPerAccount;
+        maxPerAccount = Math.ceilDiv(units * SHARE, SHARE + 1);
     }
 
     /** Returns the maximum units of one account. A larger request times out. */
-    public int most() {
-        return most;
+    public int maxPerAccount() {
+        return maxPerAccount;
     }
 
-    /** Acquires all the units or none, and returns false on timeout. Release them with {@link #giveBack}. */
-    public boolean take(Object account, int units, Duration patience) throws InterruptedException {
+    /** Acquires all the units or none, and returns false on timeout. Release them with {@link #release}. */
+    public boolean tryAcquire(Object account, int units, Duration timeout) throws InterruptedException {
         lock.lock();
         try {
-            if (mayTake(account, units)) {
-                enter(account, units);
+            if (canAcquire(account, units)) {
+                grantUnits(account, units);
                 return true;
             }
-            Waiting self = new Waiting(account, units, lock.newCondition());
+            Waiter self = new Waiter(account, units, lock.newCondition());
             waiting.add(self);
             try {
-                long left = patience.toNanos();
+                long left = timeout.toNanos();
                 while (!self.admitted && left > 0) {
-                    left = self.called.awaitNanos(left);
+                    left = self.wakeUp.awaitNanos(left);
                 }
             } catch (InterruptedException e) {
                 if (self.admitted) {
-                    leave(account, units);
+                    releaseAndAdmitWaiters(account, units);
                 }
                 throw e;
             } finally {
@@ -84,10 +84,10 @@ public final class FairShares {
         }
     }
 
-    public void giveBack(Object account, int units) {
+    public void release(Object account, int units) {
         lock.lock();
         try {
-            leave(account, units);
+            releaseAndAdmitWaiters(account, units);
         } finally {
             lock.unlock();
         }
@@ -98,33 +98,33 @@ public final class FairShares {
     }
 
     /** Applies the threshold to the last requested unit, as if the account already held the others. */
-    private boolean mayTake(Object account, int units) {
+    private boolean canAcquire(Object account, int units) {
         int has = held(account) + units - 1;
         int left = free - units + 1;
-        return has < SHARE * (long) left || (has < least && left > -kept);
+        return has < SHARE * (long) left || (has < minPerAccount && left > -reserve);
     }
 
-    private void enter(Object account, int units) {
+    private void grantUnits(Object account, int units) {
         free -= units;
         held.merge(account, units, Integer::sum);
     }
 
-    private void leave(Object account, int units) {
+    private void releaseAndAdmitWaiters(Object account, int units) {
         free += units;
         held.computeIfPresent(account, (_, count) -> count == units ? null : count - units);
-        for (Optional<Waiting> next = next(); next.isPresent(); next = next()) {
-            Waiting admitted = next.get();
-            enter(admitted.account, admitted.units);
+        for (Optional<Waiter> next = nextEligibleWaiter(); next.isPresent(); next = nextEligibleWaiter()) {
+            Waiter admitted = next.get();
+            grantUnits(admitted.account, admitted.units);
             admitted.admitted = true;
             waiting.remove(admitted);
-            admitted.called.signal();
+            admitted.wakeUp.signal();
         }
     }
 
-    private Optional<Waiting> next() {
-        Waiting next = null;
-        for (Waiting each : waiting) {
-            if (mayTake(each.account, each.units) && (next == null || held(each.account) < held(next.account))) {
+    private Optional<Waiter> nextEligibleWaiter() {
+        Waiter next = null;
+        for (Waiter each : waiting) {
+            if (canAcquire(each.account, each.units) && (next == null || held(each.account) < held(next.account))) {
                 next = each;
             }
         }

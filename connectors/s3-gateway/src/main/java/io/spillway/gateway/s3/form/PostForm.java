@@ -105,7 +105,7 @@ public final class PostForm implements BodyReader {
         if (redirect.isPresent()) {
             String[] url = redirect.get().toASCIIString().split("#", 2);
             return S3Response.of(303, put.headers()).with("location",
-                    url[0] + (url[0].contains("?") ? "&" : "?") + "bucket=" + path.bucket().local() + "&key=" + key
+                    url[0] + (url[0].contains("?") ? "&" : "?") + "bucket=" + path.bucket().localName() + "&key=" + key
                             + "&etag="
                             + PercentCoding.encode(etag) + (url.length > 1 ? "#" + url[1] : ""));
         }
@@ -116,7 +116,7 @@ public final class PostForm implements BodyReader {
             case "200" -> S3Response.of(200, headers);
             case "201" -> new S3Response(201, headers,
                     new S3Response.Xml(XmlOutput.plain("PostResponse").element("Location", location)
-                            .element("Bucket", path.bucket().local()).element("Key", path.key().value())
+                            .element("Bucket", path.bucket().localName()).element("Key", path.key().value())
                             .element("ETag", etag).bytes()));
             default -> S3Response.of(204, headers);
         };

@@ -24,14 +24,14 @@ public final class BoundedHeaders extends DefaultHttpHeaders {
     };
 
     /** Clients send 10 to 30, and one more for each piece of user metadata. */
-    private static final int MOST = 200;
+    private static final int MAX_HEADER_LINES = 200;
 
     private BoundedHeaders() {}
 
     @Override
     public HttpHeaders add(CharSequence name, Object value) {
-        if (size() == MOST) {
-            throw new TooLongHttpHeaderException("a request has more than " + MOST + " header lines");
+        if (size() == MAX_HEADER_LINES) {
+            throw new TooLongHttpHeaderException("a request has more than " + MAX_HEADER_LINES + " header lines");
         }
         return super.add(name, value);
     }

@@ -37,8 +37,8 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
      * Limits queued messages. One receive buffer can decode to thousands of tiny requests or chunks, each far larger in
      * memory than on the wire; no S3 client sends those.
      */
-    private static final int MAX_WAITING = 1024;
-    private static final int MAX_WAITING_REQUESTS = 256;
+    private static final int MAX_QUEUED_MESSAGES = 1024;
+    private static final int MAX_QUEUED_REQUESTS = 256;
     /** How long a connection stays open after its last response, for the client to read it. */
     private static final long LINGER_SECONDS = 2;
     /** How long the rest of a refused body is discarded. Many clients read only after they have sent it all. */
@@ -57,7 +57,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     private boolean overrun;
     private State state = State.WAITING;
     /** Whether a message has been requested and not yet delivered. */
-    private boolean wanting;
+    private boolean messageRequested;
     private Optional<IncomingBody> body = Optional.empty();
 
     private enum State {
@@ -93,19 +93,19 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         if (message instanceof HttpRequest) {
             waitingRequests++;
         }
-        if (overrun || waiting.size() >= MAX_WAITING || waitingRequests > MAX_WAITING_REQUESTS) {
+        if (overrun || waiting.size() >= MAX_QUEUED_MESSAGES || waitingRequests > MAX_QUEUED_REQUESTS) {
             overrun = true;
             ReferenceCountUtil.release(message);
             var _ = ctx.close();
             return;
         }
         waiting.add(message);
-        handOn(ctx);
+        deliverQueuedMessage(ctx);
     }
 
     @Override
     public void channelReadComplete(ChannelHandlerContext ctx) {
-        if (wanting) {
+        if (messageRequested) {
             // Only part of a message has arrived.
             read(ctx);
         }
@@ -113,35 +113,35 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
 
     /** Requests the next message in a separate task, so that many small messages cannot overflow the stack. */
     private void readNext(ChannelHandlerContext ctx) {
-        wanting = true;
+        messageRequested = true;
         ctx.executor().execute(() -> {
-            handOn(ctx);
-            if (wanting) {
+            deliverQueuedMessage(ctx);
+            if (messageRequested) {
                 read(ctx);
             }
         });
     }
 
     private void read(ChannelHandlerContext ctx) {
-        receive.reading(body.isPresent() && body.get().isBeingRead());
+        receive.setReadingBody(body.isPresent() && body.get().isBeingRead());
         ctx.read();
     }
 
-    private void handOn(ChannelHandlerContext ctx) {
-        Object message = wanting ? waiting.poll() : null;
+    private void deliverQueuedMessage(ChannelHandlerContext ctx) {
+        Object message = messageRequested ? waiting.poll() : null;
         if (message != null) {
             if (message instanceof HttpRequest) {
                 waitingRequests--;
             }
-            wanting = false;
-            take(ctx, message);
+            messageRequested = false;
+            handleMessage(ctx, message);
         }
     }
 
-    private void take(ChannelHandlerContext ctx, Object message) {
+    private void handleMessage(ChannelHandlerContext ctx, Object message) {
         switch (state) {
-            case WAITING -> begin(ctx, message);
-            case SERVING -> receive(message);
+            case WAITING -> startRequest(ctx, message);
+            case SERVING -> receiveContent(message);
             case SKIPPING -> {
                 boolean last = message instanceof LastHttpContent;
                 ReferenceCountUtil.release(message);
@@ -158,17 +158,17 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void begin(ChannelHandlerContext ctx, Object message) {
+    private void startRequest(ChannelHandlerContext ctx, Object message) {
         if (!(message instanceof HttpRequest request)) {
             // The end of a request that the decoder gave up on.
             ReferenceCountUtil.release(message);
             var _ = ctx.close();
             return;
         }
-        deadline.headCame();
+        deadline.onHeadReceived();
         state = State.SERVING;
         boolean continueExpected = HttpUtil.is100ContinueExpected(request);
-        IncomingBody incoming = new IncomingBody(new SocketPort(ctx), Pace.begin(limits), continueExpected);
+        IncomingBody incoming = new IncomingBody(new SocketPort(ctx), ClientStallDetector.begin(limits), continueExpected);
         body = Optional.of(incoming);
         Exchange exchange = new Exchange(ctx.channel(), connection, request,
                 incoming, closing);
@@ -188,14 +188,14 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         } finally {
             boolean again = keepAlive;
             try {
-                ctx.executor().execute(() -> finish(ctx, exchange, again));
+                ctx.executor().execute(() -> finishRequest(ctx, exchange, again));
             } catch (RejectedExecutionException _) {
                 // The gateway has stopped, and has closed the connection.
             }
         }
     }
 
-    private void receive(Object message) {
+    private void receiveContent(Object message) {
         if (!(message instanceof HttpContent content)) {
             ReferenceCountUtil.release(message);
             throw new IllegalStateException("a request came before the end of the one before it");
@@ -209,7 +209,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         incoming.offer(content.content(), content instanceof LastHttpContent);
     }
 
-    private void finish(ChannelHandlerContext ctx, Exchange exchange, boolean keepAlive) {
+    private void finishRequest(ChannelHandlerContext ctx, Exchange exchange, boolean keepAlive) {
         boolean ended = exchange.body().isEnded();
         body = Optional.empty();
         if (!ctx.channel().isActive()) {
@@ -222,7 +222,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         if (!keepAlive) {
-            linger(ctx, ended || closing.now() ? LINGER_SECONDS : LINGER_FOR_BODY_SECONDS);
+            linger(ctx, ended || closing.isClosing() ? LINGER_SECONDS : LINGER_FOR_BODY_SECONDS);
         } else if (ended) {
             awaitRequest(ctx);
         } else {
@@ -257,7 +257,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void awaitRequest(ChannelHandlerContext ctx) {
-        if (closing.now()) {
+        if (closing.isClosing()) {
             var _ = ctx.close();
             return;
         }
@@ -303,7 +303,7 @@ final class ConnectionHandler extends ChannelInboundHandlerAdapter {
         }
 
         @Override
-        public void askForPiece() {
+        public void requestPiece() {
             ctx.executor().execute(() -> {
                 if (state == State.SERVING) {
                     readNext(ctx);

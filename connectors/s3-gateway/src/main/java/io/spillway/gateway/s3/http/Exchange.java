@@ -24,10 +24,10 @@ import io.spillway.gateway.s3.request.RequestHead;
 record Exchange(Channel channel, OpenConnections.Connection connection, HttpRequest request, IncomingBody body,
         Closing closing) {
     /** An unread body up to this size is discarded to keep the connection; beyond it, reconnecting is cheaper. */
-    private static final long MAX_DROPPED = 64 << 10;
+    private static final long MAX_DISCARDED_BYTES = 64 << 10;
 
     interface Closing {
-        boolean now();
+        boolean isClosing();
     }
 
     boolean isHead() {
@@ -36,9 +36,9 @@ record Exchange(Channel channel, OpenConnections.Connection connection, HttpRequ
 
     /** Returns whether the connection can be reused after this response. */
     boolean keepsAlive() {
-        return HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess() && !closing.now()
+        return HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess() && !closing.isClosing()
                 && !body.isContinueExpected()
-                && (body.isEnded() || announcedLength().orElse(Long.MAX_VALUE) <= MAX_DROPPED);
+                && (body.isEnded() || announcedLength().orElse(Long.MAX_VALUE) <= MAX_DISCARDED_BYTES);
     }
 
     Optional<Long> announcedLength() {
@@ -56,7 +56,7 @@ record Exchange(Channel channel, OpenConnections.Connection connection, HttpRequ
             case TooLongHttpLineException _,TooLongHttpHeaderException _ -> new S3Exception(
                     S3ErrorCode.REQUEST_HEADER_SECTION_TOO_LARGE,
                     "Your request header and query parameters exceed the maximum allowed size.")
-                    .detail("MaxSizeAllowed", Integer.toString(GatewayLimits.MAX_HEADERS));
+                    .detail("MaxSizeAllowed", Integer.toString(GatewayLimits.MAX_HEADER_BYTES));
             case Throwable malformed -> new S3Exception(S3ErrorCode.BAD_REQUEST,
                     "An error occurred when parsing the HTTP request: " + malformed.getMessage());
         };

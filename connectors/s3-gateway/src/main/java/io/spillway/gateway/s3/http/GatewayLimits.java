@@ -11,19 +11,19 @@ import java.time.Duration;
  * @param requests the maximum concurrent requests, shared by {@link io.spillway.gateway.s3.fair.FairShares}, plus a
  *     quarter for accounts that have none; a further one waits briefly, then gets SlowDown. Reads from targets have a
  *     separate limit of the same size
- * @param leastRate the minimum average transfer rate in bytes per second; see {@link Patience#stall}
+ * @param minRate the minimum average transfer rate in bytes per second; see {@link Timeouts#stall}
  */
-public record GatewayLimits(int connections, int requests, long leastRate, Patience patience) {
+public record GatewayLimits(int connections, int requests, long minRate, Timeouts timeouts) {
     /** The maximum bytes of a request line, and of all headers together. S3 allows 8 KiB of headers. */
-    static final int MAX_LINE = 16 << 10;
-    public static final int MAX_HEADERS = 16 << 10;
+    static final int MAX_LINE_BYTES = 16 << 10;
+    public static final int MAX_HEADER_BYTES = 16 << 10;
     /** The maximum bytes per socket read while no body is being read. */
     static final int HEAD_BUFFER = 16 << 10;
 
     /** A client must transfer 56 MiB an hour to keep its request slot. */
-    private static final long LEAST_RATE = 16 << 10;
+    private static final long MIN_BYTES_PER_SECOND = 16 << 10;
 
-    public static final GatewayLimits DEFAULT = new GatewayLimits(1024, 64, LEAST_RATE, Patience.DEFAULT);
+    public static final GatewayLimits DEFAULT = new GatewayLimits(1024, 64, MIN_BYTES_PER_SECOND, Timeouts.DEFAULT);
 
     /**
      * The client timeouts.
@@ -34,12 +34,12 @@ public record GatewayLimits(int connections, int requests, long leastRate, Patie
      * @param transfer for the whole body of a request or response
      * @param close for running requests at shutdown
      */
-    public record Patience(Duration head, Duration idle, Duration stall, Duration transfer, Duration close) {
+    public record Timeouts(Duration head, Duration idle, Duration stall, Duration transfer, Duration close) {
         /** The transfer timeout allows the largest body, 5 GiB, at 124 KiB a second. */
-        public static final Patience DEFAULT = new Patience(Duration.ofSeconds(10), Duration.ofSeconds(75),
+        public static final Timeouts DEFAULT = new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(75),
                 Duration.ofSeconds(30), Duration.ofHours(12), Duration.ofSeconds(10));
 
-        public Patience {
+        public Timeouts {
             requirePositive("head-timeout", head);
             requirePositive("idle-timeout", idle);
             requirePositive("stall-timeout", stall);
@@ -56,14 +56,14 @@ public record GatewayLimits(int connections, int requests, long leastRate, Patie
     }
 
     public GatewayLimits {
-        if (connections < 1 || requests < 1 || leastRate < 1) {
+        if (connections < 1 || requests < 1 || minRate < 1) {
             throw new IllegalArgumentException(
                     "gateway limits: connections (" + connections + "), requests (" + requests
-                            + ") and least-rate (" + leastRate + ") must each be at least 1");
+                            + ") and least-rate (" + minRate + ") must each be at least 1");
         }
     }
 
-    public GatewayLimits withConcurrency(int someConnections, int someRequests) {
-        return new GatewayLimits(someConnections, someRequests, leastRate, patience);
+    public GatewayLimits withConcurrency(int maxConnections, int maxRequests) {
+        return new GatewayLimits(maxConnections, maxRequests, minRate, timeouts);
     }
 }

@@ -62,11 +62,11 @@ import io.spillway.gateway.s3.request.RequestHead;
 /** The listening socket and its connections. */
 public final class GatewayServer implements AutoCloseable {
     /** Event loops only move bytes: a few serve many connections. */
-    private static final int MAX_EVENT_LOOPS = Hardware.here().scale(8, 32, 64);
-    private static final int PAGE = 8192;
+    private static final int MAX_EVENT_LOOPS = Hardware.detect().poolSize(8, 32, 64);
+    private static final int ALLOCATOR_PAGE_BYTES = 8192;
     /** 8 KiB << 9 = 4 MiB: what the allocator takes from the system at a time. */
     private static final int CHUNK_ORDER = 9;
-    private static final int ARENAS = Hardware.here().scale(2, 32, 128);
+    private static final int ARENAS = Hardware.detect().poolSize(2, 32, 128);
     private static final int BACKLOG = 1024;
 
     /** The request handling that the server delegates to. */
@@ -85,10 +85,10 @@ public final class GatewayServer implements AutoCloseable {
                 InetAddress client) throws S3Exception;
 
         /** Executes the call, blocking until it has a response. */
-        S3Response answer(S3Call call) throws S3Exception, ObjectStoreException, IOException;
+        S3Response execute(S3Call call) throws S3Exception, ObjectStoreException, IOException;
 
         /** Returns the endpoint for site replication requests. */
-        SiteDoor site();
+        PeerSiteHandler site();
 
         /** Returns the endpoint for IAM and STS requests. */
         IamEndpoint iam();
@@ -104,7 +104,7 @@ public final class GatewayServer implements AutoCloseable {
     private final Channel listening;
     private final List<Channel> frontends = new CopyOnWriteArrayList<>();
     // A private allocator with few arenas and no thread caches keeps pooled memory small and bounded.
-    private final PooledByteBufAllocator buffers = new PooledByteBufAllocator(true, 0, ARENAS, PAGE, CHUNK_ORDER, 0, 0,
+    private final PooledByteBufAllocator buffers = new PooledByteBufAllocator(true, 0, ARENAS, ALLOCATOR_PAGE_BYTES, CHUNK_ORDER, 0, 0,
             false);
     private volatile boolean closing;
 
@@ -167,7 +167,7 @@ public final class GatewayServer implements AutoCloseable {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        connect(channel, api);
+                        initConnection(channel, api);
                     }
                 });
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
@@ -179,7 +179,7 @@ public final class GatewayServer implements AutoCloseable {
         return bound.channel();
     }
 
-    private void connect(Channel channel, Predicate<Exchange> api) {
+    private void initConnection(Channel channel, Predicate<Exchange> api) {
         Optional<OpenConnections.Connection> connection = open.admit(channel);
         if (connection.isEmpty() || closing) {
             var _ = channel.close();
@@ -188,13 +188,13 @@ public final class GatewayServer implements AutoCloseable {
         connections.add(channel);
         tls.ifPresent(context -> {
             SslHandler handler = context.newHandler(channel.alloc());
-            handler.setHandshakeTimeoutMillis(limits.patience().head().toMillis());
+            handler.setHandshakeTimeoutMillis(limits.timeouts().head().toMillis());
             channel.pipeline().addLast(handler);
         });
         HeadDeadline deadline = new HeadDeadline(limits);
         ReceiveBuffers receive = new ReceiveBuffers();
         channel.config().setRecvByteBufAllocator(receive);
-        channel.pipeline().addLast(deadline, new StrictRequestDecoder(ReceiveBuffers.MOST),
+        channel.pipeline().addLast(deadline, new StrictRequestDecoder(ReceiveBuffers.MAX_READ_BYTES),
                 new VerbatimResponseEncoder(),
                 new ConnectionHandler(connection.get(), deadline, receive, api, threads, limits, () -> closing));
     }
@@ -208,7 +208,7 @@ public final class GatewayServer implements AutoCloseable {
         for (Channel channel : connections) {
             channel.eventLoop().execute(() -> closeIfIdle(channel));
         }
-        connections.newCloseFuture().awaitUninterruptibly(limits.patience().close().toMillis());
+        connections.newCloseFuture().awaitUninterruptibly(limits.timeouts().close().toMillis());
         connections.close().awaitUninterruptibly();
         threads.shutdownNow();
         shutDownLoops();
@@ -234,8 +234,8 @@ public final class GatewayServer implements AutoCloseable {
     /** Decodes HTTP/1.1 requests within size limits, and rejects ambiguous framing that allows request smuggling. */
     private static final class StrictRequestDecoder extends HttpRequestDecoder {
         StrictRequestDecoder(int maxPiece) {
-            super(new HttpDecoderConfig().setMaxInitialLineLength(GatewayLimits.MAX_LINE)
-                    .setMaxHeaderSize(GatewayLimits.MAX_HEADERS).setMaxChunkSize(maxPiece)
+            super(new HttpDecoderConfig().setMaxInitialLineLength(GatewayLimits.MAX_LINE_BYTES)
+                    .setMaxHeaderSize(GatewayLimits.MAX_HEADER_BYTES).setMaxChunkSize(maxPiece)
                     .setHeadersFactory(BoundedHeaders.FACTORY).setTrailersFactory(BoundedHeaders.FACTORY)
                     .setAllowDuplicateContentLengths(false).setStrictLineParsing(true));
         }

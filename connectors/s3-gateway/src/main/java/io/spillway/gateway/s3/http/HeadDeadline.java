@@ -32,10 +32,10 @@ final class HeadDeadline extends ChannelInboundHandlerAdapter {
 
     void awaitRequest(ChannelHandlerContext ctx) {
         state = State.IDLE;
-        schedule(ctx, limits.patience().idle());
+        schedule(ctx, limits.timeouts().idle());
     }
 
-    void headCame() {
+    void onHeadReceived() {
         state = State.BUSY;
         cancel();
     }
@@ -44,7 +44,7 @@ final class HeadDeadline extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext ctx, Object msg) {
         if (state == State.IDLE) {
             state = State.HEAD;
-            schedule(ctx, limits.patience().head());
+            schedule(ctx, limits.timeouts().head());
         }
         ctx.fireChannelRead(msg);
     }

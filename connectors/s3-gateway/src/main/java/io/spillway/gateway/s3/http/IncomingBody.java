@@ -16,22 +16,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes a request body from the event loop to the request's virtual thread. The event loop reads the socket only while
- * fewer than {@value #CAPACITY} pieces are queued. Until reading starts it queues at most one, since the request may
+ * fewer than {@value #MAX_QUEUED_PIECES} pieces are queued. Until reading starts it queues at most one, since the request may
  * have to wait for a slot.
  */
 final class IncomingBody implements BodyReader {
     /** Pieces are at most one receive buffer each; four keep the socket busy while the store writes one. */
-    static final int CAPACITY = 4;
+    static final int MAX_QUEUED_PIECES = 4;
 
     private final Port port;
-    private final Pace pace;
+    private final ClientStallDetector stallDetector;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private final ArrayDeque<ByteBuf> pieces = new ArrayDeque<>(CAPACITY);
+    private final ArrayDeque<ByteBuf> pieces = new ArrayDeque<>(MAX_QUEUED_PIECES);
     private boolean reading;
     private boolean ended;
     private boolean discarded;
-    private boolean asking;
+    private boolean readPending;
     private long received;
     private Optional<IOException> failure = Optional.empty();
     /** The piece being read. Only the reading thread uses it. */
@@ -42,15 +42,15 @@ final class IncomingBody implements BodyReader {
     /** The body's calls to its connection; neither blocks. */
     interface Port {
         /** Asks the socket for one more piece. */
-        void askForPiece();
+        void requestPiece();
 
         /** Sends 100 Continue to the client. */
         void sendContinue();
     }
 
-    IncomingBody(Port port, Pace pace, boolean continueExpected) {
+    IncomingBody(Port port, ClientStallDetector stallDetector, boolean continueExpected) {
         this.port = port;
-        this.pace = pace;
+        this.stallDetector = stallDetector;
         this.continueExpected = continueExpected;
     }
 
@@ -63,7 +63,7 @@ final class IncomingBody implements BodyReader {
         boolean more;
         lock.lock();
         try {
-            asking = false;
+            readPending = false;
             ended = last;
             received += piece.readableBytes();
             if (discarded || !piece.isReadable()) {
@@ -72,12 +72,12 @@ final class IncomingBody implements BodyReader {
                 pieces.add(piece);
             }
             changed.signal();
-            more = claimRoom();
+            more = claimNextRead();
         } finally {
             lock.unlock();
         }
         if (more) {
-            port.askForPiece();
+            port.requestPiece();
         }
     }
 
@@ -100,12 +100,12 @@ final class IncomingBody implements BodyReader {
         boolean more;
         lock.lock();
         try {
-            more = claimRoom();
+            more = claimNextRead();
         } finally {
             lock.unlock();
         }
         if (more) {
-            port.askForPiece();
+            port.requestPiece();
         }
     }
 
@@ -124,7 +124,7 @@ final class IncomingBody implements BodyReader {
         }
     }
 
-    long received() {
+    long receivedBytes() {
         lock.lock();
         try {
             return received;
@@ -154,7 +154,7 @@ final class IncomingBody implements BodyReader {
             port.sendContinue();
         }
         if (current == null) {
-            current = take();
+            current = takePiece();
             if (current == null) {
                 return -1;
             }
@@ -184,12 +184,12 @@ final class IncomingBody implements BodyReader {
         } finally {
             lock.unlock();
         }
-        askToRead();
+        startReading();
     }
 
     /** The next piece, or null at the end. */
-    private @Nullable ByteBuf take() throws IOException {
-        askToRead();
+    private @Nullable ByteBuf takePiece() throws IOException {
+        startReading();
         lock.lock();
         try {
             awaitPiece();
@@ -198,7 +198,7 @@ final class IncomingBody implements BodyReader {
             }
             ByteBuf piece = pieces.poll();
             if (piece != null) {
-                pace.moved(piece.readableBytes());
+                stallDetector.recordBytes(piece.readableBytes());
             }
             return piece;
         } catch (InterruptedException e) {
@@ -211,28 +211,28 @@ final class IncomingBody implements BodyReader {
 
     /** The caller must hold the lock. */
     private void awaitPiece() throws BodyException, InterruptedException {
-        long left = pace.patience();
-        long start = pace.now();
+        long left = stallDetector.remainingNanos();
+        long start = stallDetector.now();
         while (left > 0 && pieces.isEmpty() && !ended && failure.isEmpty()) {
             left = changed.awaitNanos(left);
         }
-        pace.waitedSince(start);
+        stallDetector.recordWaitSince(start);
         if (left <= 0) {
-            throw new BodyException(S3ErrorCode.REQUEST_TIMEOUT, Pace.complaint());
+            throw new BodyException(S3ErrorCode.REQUEST_TIMEOUT, ClientStallDetector.timeoutMessage());
         }
     }
 
-    private void askToRead() {
+    private void startReading() {
         boolean more;
         lock.lock();
         try {
             reading = readsAhead || discarded;
-            more = claimRoom();
+            more = claimNextRead();
         } finally {
             lock.unlock();
         }
         if (more) {
-            port.askForPiece();
+            port.requestPiece();
         }
     }
 
@@ -240,11 +240,11 @@ final class IncomingBody implements BodyReader {
      * Returns whether the caller, which holds the lock, must request a piece. Only one request is outstanding at a
      * time.
      */
-    private boolean claimRoom() {
-        if (asking || ended || failure.isPresent() || pieces.size() >= (reading ? CAPACITY : 1)) {
+    private boolean claimNextRead() {
+        if (readPending || ended || failure.isPresent() || pieces.size() >= (reading ? MAX_QUEUED_PIECES : 1)) {
             return false;
         }
-        asking = true;
+        readPending = true;
         return true;
     }
 

@@ -19,12 +19,12 @@ import io.netty.channel.Channel;
  */
 final class OpenConnections {
     /** Unauthenticated connections from one address may use a quarter of the limit. */
-    private static final int STRANGERS_SHARE = 4;
+    private static final int UNAUTHENTICATED_DIVISOR = 4;
     /** An IPv6 client controls a whole /64 network. */
     private static final int IPV6_NETWORK_BYTES = 8;
 
-    private final int most;
-    private final int mostStrangers;
+    private final int maxConnections;
+    private final int maxUnauthenticatedPerSource;
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger count = new AtomicInteger();
 
@@ -36,7 +36,7 @@ final class OpenConnections {
         private volatile boolean busy;
         /** When it was opened, or its last request ended. */
         private volatile long idleSince = System.nanoTime();
-        private volatile boolean stranger = true;
+        private volatile boolean unauthenticated = true;
 
         Connection(Channel channel) {
             this.channel = channel;
@@ -47,25 +47,25 @@ final class OpenConnections {
             return client;
         }
 
-        void begins() {
+        void markBusy() {
             busy = true;
         }
 
-        void ended() {
+        void markIdle() {
             idleSince = System.nanoTime();
             busy = false;
         }
 
         /** Records that a request on this connection had a valid signature. */
-        void known() {
-            stranger = false;
+        void markAuthenticated() {
+            unauthenticated = false;
         }
 
-        private boolean isStranger() {
-            return stranger;
+        private boolean isUnauthenticated() {
+            return unauthenticated;
         }
 
-        private boolean isNear(Connection other) {
+        private boolean hasSameSource(Connection other) {
             InetAddress address = client.getAddress();
             return address.equals(other.client.getAddress())
                     || (address instanceof Inet6Address && other.client.getAddress() instanceof Inet6Address
@@ -74,9 +74,9 @@ final class OpenConnections {
         }
     }
 
-    OpenConnections(int most) {
-        this.most = most;
-        this.mostStrangers = Math.max(1, most / STRANGERS_SHARE);
+    OpenConnections(int maxConnections) {
+        this.maxConnections = maxConnections;
+        this.maxUnauthenticatedPerSource = Math.max(1, maxConnections / UNAUTHENTICATED_DIVISOR);
     }
 
     /**
@@ -90,13 +90,13 @@ final class OpenConnections {
             open.remove(added);
             count.decrementAndGet();
         });
-        if (now > most && !closeOne(Connection::isStranger) && !closeOne(_ -> true)) {
+        if (now > maxConnections && !evictLongestIdle(Connection::isUnauthenticated) && !evictLongestIdle(_ -> true)) {
             return Optional.empty();
         }
-        if (now > mostStrangers) {
-            Predicate<Connection> near = each -> each.isStranger() && each.isNear(added);
-            if (open.stream().filter(near).count() >= mostStrangers) {
-                closeOne(near);
+        if (now > maxUnauthenticatedPerSource) {
+            Predicate<Connection> near = each -> each.isUnauthenticated() && each.hasSameSource(added);
+            if (open.stream().filter(near).count() >= maxUnauthenticatedPerSource) {
+                evictLongestIdle(near);
             }
         }
         open.add(added);
@@ -104,7 +104,7 @@ final class OpenConnections {
     }
 
     /** Closes the matching connection that has been idle longest. */
-    private boolean closeOne(Predicate<Connection> which) {
+    private boolean evictLongestIdle(Predicate<Connection> which) {
         long now = System.nanoTime();
         Optional<Connection> longest = open.stream().filter(each -> !each.busy && which.test(each))
                 .max(Comparator.comparingLong(each -> now - each.idleSince));

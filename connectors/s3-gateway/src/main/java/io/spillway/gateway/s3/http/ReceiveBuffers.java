@@ -11,17 +11,17 @@ import io.netty.util.UncheckedBooleanSupplier;
  */
 final class ReceiveBuffers extends AdaptiveRecvByteBufAllocator {
     /** The maximum size of a socket read, and so of a body piece. */
-    static final int MOST = 256 << 10;
-    private static final int LEAST = 2048;
+    static final int MAX_READ_BYTES = 256 << 10;
+    private static final int MIN_READ_BYTES = 2048;
 
     private boolean reading;
 
     ReceiveBuffers() {
-        super(LEAST, GatewayLimits.HEAD_BUFFER, MOST);
+        super(MIN_READ_BYTES, GatewayLimits.HEAD_BUFFER, MAX_READ_BYTES);
         maxMessagesPerRead(1);
     }
 
-    void reading(boolean body) {
+    void setReadingBody(boolean body) {
         reading = body;
     }
 

@@ -19,7 +19,7 @@ public interface RequestObserver {
      * Called on the request's thread after the response is written or the client disconnects. It must not block,
      * because the connection's next request waits for it.
      */
-    void ended(Request request);
+    void onRequestFinished(Request request);
 
     /**
      * The outcome of a request.
@@ -27,7 +27,7 @@ public interface RequestObserver {
      * @param id the value of {@code x-amz-request-id}
      * @param caller empty if the request was not authenticated
      * @param operation empty, like bucket and key, if the request failed before routing
-     * @param status the HTTP status; {@value #NO_ANSWER} if the client disconnected first
+     * @param status the HTTP status; {@value #NO_RESPONSE} if the client disconnected first
      * @param received bytes of the request body, framing included
      * @param sent bytes of the response body
      * @param duration from the request's head to the end of the response
@@ -36,7 +36,7 @@ public interface RequestObserver {
     record Request(String id, Optional<Principal.AccountPrincipal> caller, Optional<S3Operation> operation,
             Optional<ContainerName> bucket, Optional<ObjectKey> key, int status, Optional<Failure> failure,
             long received, long sent, Duration duration, InetSocketAddress client, Optional<RequestHead> head) {
-        public static final int NO_ANSWER = 499;
+        public static final int NO_RESPONSE = 499;
     }
 
     /**

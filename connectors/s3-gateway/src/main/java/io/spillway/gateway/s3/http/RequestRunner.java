@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
 final class RequestRunner {
     private static final Logger LOG = LoggerFactory.getLogger(RequestRunner.class);
     /** How long a verified request waits for a slot before it fails with SlowDown. */
-    private static final Duration TURN = Duration.ofSeconds(5);
+    private static final Duration SLOT_TIMEOUT = Duration.ofSeconds(5);
     /** SplitMix64's golden ratio. It is odd, so multiplying a counter by it gives distinct IDs. */
     private static final long ID_STEP = 0x9e37_79b9_7f4a_7c15L;
 
@@ -50,11 +50,11 @@ final class RequestRunner {
     private final GatewayLimits limits;
     private final ResponseHeads commonHeads;
     private final AtomicLong ids;
-    private final FairShares places;
+    private final FairShares slots;
     /** Reads from targets have separate slots, so that a hung target delays only its own readers. */
-    private final FairShares remotePlaces;
-    private final HeapBudget documents = new HeapBudget(Runtime.getRuntime().maxMemory() / 4, TURN);
-    private final SiteEndpoint siteEndpoint = new SiteEndpoint(documents, TURN);
+    private final FairShares remoteSlots;
+    private final HeapBudget heapBudget = new HeapBudget(Runtime.getRuntime().maxMemory() / 4, SLOT_TIMEOUT);
+    private final SiteEndpoint siteEndpoint = new SiteEndpoint(heapBudget, SLOT_TIMEOUT);
 
     RequestRunner(GatewayServer.Operations operations, GatewayLimits limits, Clock clock) {
         this.operations = operations;
@@ -63,16 +63,16 @@ final class RequestRunner {
         this.commonHeads = new ResponseHeads(operations.site(), clock, Map.of());
         // Request IDs never repeat within a process, and rarely across processes.
         this.ids = new AtomicLong(clock.millis() << 20);
-        this.places = new FairShares(limits.requests(), 1);
-        this.remotePlaces = new FairShares(limits.requests(), 1);
+        this.slots = new FairShares(limits.requests(), 1);
+        this.remoteSlots = new FairShares(limits.requests(), 1);
     }
 
     /** Serves the request, and returns whether the connection can be reused. */
     boolean run(Exchange exchange, Optional<Frontend> frontend, RequestObserver observer) {
-        return new Run(exchange, frontend, observer).toItsEnd();
+        return new RequestExecution(exchange, frontend, observer).runToCompletion();
     }
 
-    private record Turn(FairShares places, Object holder) {}
+    private record Slot(FairShares slots, Object holder) {}
 
     /**
      * Each account and target pair has its own share, so readers of a hung target leave slots for other targets and the
@@ -81,11 +81,11 @@ final class RequestRunner {
     private record RemoteReader(AccountName account, Optional<String> target) {}
 
     /** Holds the account, operation and resource that a request was routed to. */
-    private record Target(AccountName account, S3Operation operation, Optional<ContainerName> bucket,
+    private record RoutedRequest(AccountName account, S3Operation operation, Optional<ContainerName> bucket,
             Optional<ObjectKey> key, RequestHead head) {}
 
     /** The state of one request, from its head to the end of its response. */
-    private final class Run {
+    private final class RequestExecution {
         private final Exchange exchange;
         private final Optional<Frontend> frontend;
         private final RequestObserver observer;
@@ -94,52 +94,52 @@ final class RequestRunner {
         private ResponseWriter writer;
         private ResponseHeads heads;
         private Optional<Principal.AccountPrincipal> caller = Optional.empty();
-        private Optional<Target> target = Optional.empty();
+        private Optional<RoutedRequest> target = Optional.empty();
         /** The slot that this request holds. */
-        private Optional<Turn> turn = Optional.empty();
+        private Optional<Slot> slot = Optional.empty();
         private Optional<RequestObserver.Failure> failure = Optional.empty();
         /** The storage class of the object being read. */
         private String storageClass = "";
-        private int status = RequestObserver.Request.NO_ANSWER;
-        private boolean otherSite;
+        private int status = RequestObserver.Request.NO_RESPONSE;
+        private boolean fromPeerSite;
 
-        Run(Exchange exchange, Optional<Frontend> frontend, RequestObserver observer) {
+        RequestExecution(Exchange exchange, Optional<Frontend> frontend, RequestObserver observer) {
             this.frontend = frontend;
             this.observer = observer;
             this.heads = frontend.isPresent() ? commonHeads.of(frontend.get()) : commonHeads;
             this.exchange = exchange;
-            this.writer = new ResponseWriter(exchange.channel(), Pace.begin(limits));
+            this.writer = new ResponseWriter(exchange.channel(), ClientStallDetector.begin(limits));
         }
 
-        boolean toItsEnd() {
+        boolean runToCompletion() {
             try {
-                return answer();
+                return respond();
             } catch (IOException e) {
                 // The client disconnected or stalled, so no response can be sent.
                 LOG.debug("request {} ended without a response: {}", id, e.getMessage());
-                note(RequestObserver.Failure.CLIENT_GONE, String.valueOf(e.getMessage()), Optional.empty());
+                recordFailure(RequestObserver.Failure.CLIENT_GONE, String.valueOf(e.getMessage()), Optional.empty());
                 return false;
             } finally {
                 exchange.body().discard();
-                report();
+                notifyObserver();
             }
         }
 
-        private boolean answer() throws IOException {
+        private boolean respond() throws IOException {
             try {
                 return perform();
             } catch (S3Exception e) {
-                return fail(e);
+                return sendError(e);
             } catch (ObjectStoreException.Archived e) {
-                return fail(StoreErrors.translate(e).detail("StorageClass", storageClass));
+                return sendError(StoreErrors.translate(e).detail("StorageClass", storageClass));
             } catch (ObjectStoreException e) {
-                return fail(StoreErrors.translate(e));
+                return sendError(StoreErrors.translate(e));
             } catch (BodyException e) {
-                return fail(e.error());
+                return sendError(e.error());
             } catch (RuntimeException e) {
                 LOG.error("request {} ({} {}) failed because of an internal error in the gateway or the store", id,
                         exchange.request().method(), path(), e);
-                return fail(new S3Exception(S3ErrorCode.INTERNAL_ERROR,
+                return sendError(new S3Exception(S3ErrorCode.INTERNAL_ERROR,
                         "We encountered an internal error. Please try again."));
             }
         }
@@ -150,14 +150,14 @@ final class RequestRunner {
             if (frontend.isPresent()) {
                 return perform(frontend.get(), exchange.head(PercentCoding.encodeRawBytes(exchange.request().uri())));
             }
-            if (isOfSite()) {
-                return answerSite();
+            if (isSiteRequest()) {
+                return serveSiteRequest();
             }
             RequestHead head = exchange.head(exchange.request().uri());
             // Forms and IAM calls are read before they have a request slot.
             exchange.body().readAhead(false);
             if (IamEndpoint.accepts(head)) {
-                return answerIam(head);
+                return serveIam(head);
             }
             heads = heads.with(operations.corsHeaders(head));
             VerifiedRequest signed = operations.verify(head);
@@ -165,9 +165,9 @@ final class RequestRunner {
             VerifiedRequest verified = form.map(PostForm::request).orElse(signed);
             if (!verified.principal().isAnonymous()) {
                 caller = Optional.of(verified.principal());
-                exchange.connection().known();
+                exchange.connection().markAuthenticated();
             }
-            try (HeapBudget.Share heap = documents.new Share(verified.principal().account())) {
+            try (HeapBudget.Share heap = heapBudget.new Share(verified.principal().account())) {
                 return perform(operations.route(verified, form.isPresent() ? form.get() : exchange.body(), heap, id,
                         exchange.connection().client().getAddress()));
             }
@@ -181,97 +181,97 @@ final class RequestRunner {
             heads = heads.in(routed.bucket().map(ContainerName::namespace).orElseGet(account::namespace));
             if (!routed.caller().isAnonymous()) {
                 caller = Optional.of(routed.caller());
-                exchange.connection().known();
+                exchange.connection().markAuthenticated();
             }
             target = routed.operation()
-                    .map(operation -> new Target(account, operation, routed.bucket(), routed.key(), head));
+                    .map(operation -> new RoutedRequest(account, operation, routed.bucket(), routed.key(), head));
             if (target.isPresent()) {
-                awaitTurn(places, account);
+                acquireSlot(slots, account);
                 exchange.body().readAhead(true);
-                exchange.connection().begins();
+                exchange.connection().markBusy();
             }
-            try (HeapBudget.Share heap = documents.new Share(account)) {
+            try (HeapBudget.Share heap = heapBudget.new Share(account)) {
                 S3Response response = routed.handler().answer(exchange.body(), heap);
-                heap.keep(response.body() instanceof S3Response.Xml(byte[] document) ? document.length : 0);
+                heap.shrinkTo(response.body() instanceof S3Response.Xml(byte[] document) ? document.length : 0);
                 return send(response);
             } finally {
-                exchange.connection().ended();
-                endTurn();
+                exchange.connection().markIdle();
+                releaseSlot();
             }
         }
 
-        private boolean answerIam(RequestHead head) throws S3Exception, ObjectStoreException, IOException {
-            try (HeapBudget.Share heap = documents.new Share(IamEndpoint.HEAP_ACCOUNT)) {
-                S3Response response = operations.iam().answer(head, exchange.body(), heap, id,
+        private boolean serveIam(RequestHead head) throws S3Exception, ObjectStoreException, IOException {
+            try (HeapBudget.Share heap = heapBudget.new Share(IamEndpoint.HEAP_ACCOUNT)) {
+                S3Response response = operations.iam().serve(head, exchange.body(), heap, id,
                         exchange.connection().client().getAddress());
                 if (response.status() == HttpResponseStatus.OK.code()) {
-                    exchange.connection().known();
+                    exchange.connection().markAuthenticated();
                 }
                 return send(response);
             }
         }
 
-        private boolean isOfSite() {
-            return exchange.request().uri().startsWith(SiteDoor.PREFIX) && authorization().startsWith(SiteDoor.SCHEME);
+        private boolean isSiteRequest() {
+            return exchange.request().uri().startsWith(PeerSiteHandler.PREFIX) && authorization().startsWith(PeerSiteHandler.SCHEME);
         }
 
         private String authorization() {
             return exchange.request().headers().get(HttpHeaderNames.AUTHORIZATION, "");
         }
 
-        private boolean answerSite() throws S3Exception, ObjectStoreException, IOException {
-            SiteDoor.Visit visit = operations.site().admit(path(), authorization()).orElseThrow(
+        private boolean serveSiteRequest() throws S3Exception, ObjectStoreException, IOException {
+            PeerSiteHandler.PeerRequest visit = operations.site().admit(path(), authorization()).orElseThrow(
                     () -> new S3Exception(S3ErrorCode.ACCESS_DENIED, "This endpoint accepts only requests from the peer site."));
-            otherSite = true;
-            exchange.connection().known();
-            return siteEndpoint.answer(exchange, visit, this::send);
+            fromPeerSite = true;
+            exchange.connection().markAuthenticated();
+            return siteEndpoint.serve(exchange, visit, this::send);
         }
 
         private boolean perform(S3Call routed) throws S3Exception, ObjectStoreException, IOException {
             heads = heads.in(routed.namespace());
-            target = Optional.of(new Target(routed.account(), routed.operation(), routed.path().inBucket(),
-                    routed.path().ofKey(), routed.request().head()));
-            awaitTurn(places, routed.account());
+            target = Optional.of(new RoutedRequest(routed.account(), routed.operation(), routed.path().bucketName(),
+                    routed.path().objectKey(), routed.request().head()));
+            acquireSlot(slots, routed.account());
             exchange.body().readAhead(true);
-            exchange.connection().begins();
+            exchange.connection().markBusy();
             try {
-                return routed.operation().takesLong() ? answerSoon(routed) : send(answerTo(routed));
+                return routed.operation().isLongRunning() ? executeWithKeepAlive(routed) : send(executeCall(routed));
             } finally {
-                exchange.connection().ended();
-                endTurn();
+                exchange.connection().markIdle();
+                releaseSlot();
             }
         }
 
         /** Releases the request's current slot, then waits for one in the given pool. */
-        private void awaitTurn(FairShares here, Object holder) throws S3Exception, IOException {
-            endTurn();
+        private void acquireSlot(FairShares pool, Object holder) throws S3Exception, IOException {
+            releaseSlot();
             try {
-                if (!here.take(holder, 1, TURN)) {
-                    throw StoreErrors.retryLater(S3ErrorCode.SLOW_DOWN, "Please reduce your request rate.", TURN);
+                if (!pool.tryAcquire(holder, 1, SLOT_TIMEOUT)) {
+                    throw StoreErrors.retryLater(S3ErrorCode.SLOW_DOWN, "Please reduce your request rate.", SLOT_TIMEOUT);
                 }
-                turn = Optional.of(new Turn(here, holder));
+                slot = Optional.of(new Slot(pool, holder));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new IOException("interrupted while waiting for a request slot: the gateway is shutting down", e);
             }
         }
 
-        private void endTurn() {
-            turn.ifPresent(held -> held.places.giveBack(held.holder, 1));
-            turn = Optional.empty();
+        private void releaseSlot() {
+            slot.ifPresent(held -> held.slots.release(held.holder, 1));
+            slot = Optional.empty();
         }
 
         /** Executes the call, then shrinks its memory reservation to the response, which the client may read slowly. */
-        private S3Response answerTo(S3Call routed) throws S3Exception, ObjectStoreException, IOException {
-            S3Response response = operations.answer(routed);
-            routed.heap().keep(response.body() instanceof S3Response.Xml(byte[] document) ? document.length : 0);
+        private S3Response executeCall(S3Call routed) throws S3Exception, ObjectStoreException, IOException {
+            S3Response response = operations.execute(routed);
+            routed.heap().shrinkTo(response.body() instanceof S3Response.Xml(byte[] document) ? document.length : 0);
             return response;
         }
 
-        private S3Response answerTo(S3Call routed, PendingVersion version)
+        private S3Response executeCall(S3Call routed, PendingVersion version)
                 throws S3Exception, ObjectStoreException, IOException {
             try {
-                return ScopedValue.where(PendingVersion.OF_REQUEST, version).call(() -> answerTo(routed));
+                return ScopedValue.where(PendingVersion.OF_REQUEST, version).call(() -> executeCall(routed));
             } catch (S3Exception | ObjectStoreException | IOException | RuntimeException e) {
                 throw e;
             } catch (Exception e) {
@@ -280,18 +280,18 @@ final class RequestRunner {
         }
 
         /** Executes an operation that may outlast a client's timeout for the first response byte. */
-        private boolean answerSoon(S3Call routed) throws S3Exception, ObjectStoreException, IOException {
+        private boolean executeWithKeepAlive(S3Call routed) throws S3Exception, ObjectStoreException, IOException {
             var version = new PendingVersion(routed.key());
-            EarlyAnswer early = EarlyAnswer.await(exchange, writer, heads, id, version);
+            KeepAliveResponse early = KeepAliveResponse.start(exchange, writer, heads, id, version);
             S3Response response;
             try {
-                response = answerTo(routed, version);
-                if (early.contradicts(response.headers())) {
+                response = executeCall(routed, version);
+                if (early.stopAndCheckVersionMismatch(response.headers())) {
                     throw new S3Exception(S3ErrorCode.INTERNAL_ERROR,
                             "A concurrent request changed the version that this one created. Please try again.");
                 }
             } catch (S3Exception | ObjectStoreException e) {
-                if (!early.end()) {
+                if (!early.stop()) {
                     throw e;
                 }
                 S3Exception error = e instanceof S3Exception known
@@ -301,12 +301,12 @@ final class RequestRunner {
                     // After status 200, the Java SDK retries only the error codes that S3 itself sends there.
                     error = new S3Exception(S3ErrorCode.INTERNAL_ERROR, error.text());
                 }
-                note(error.code().code(), error.text(), error.refused());
+                recordFailure(error.code().code(), error.text(), error.rejectedName());
                 response = ResponseHeads.error(error, path(), id);
             } finally {
-                early.end();
+                early.stop();
             }
-            if (early.end() && response.body() instanceof S3Response.Xml(byte[] document)) {
+            if (early.stop() && response.body() instanceof S3Response.Xml(byte[] document)) {
                 boolean keepAlive = early.finish(document);
                 status = HttpResponseStatus.OK.code();
                 return keepAlive;
@@ -319,7 +319,7 @@ final class RequestRunner {
                 storageClass = content.stat().storageClass();
                 try (content) {
                     if (!storageClass.equals(ObjectStat.STANDARD)) {
-                        awaitTurn(remotePlaces, new RemoteReader(target.orElseThrow().account(), content.target()));
+                        acquireSlot(remoteSlots, new RemoteReader(target.orElseThrow().account(), content.target()));
                     }
                     boolean keepAlive = exchange.keepsAlive();
                     HttpResponse head = heads.head(response, id, keepAlive);
@@ -339,10 +339,10 @@ final class RequestRunner {
             return keepAlive;
         }
 
-        private boolean fail(S3Exception error) throws IOException {
+        private boolean sendError(S3Exception error) throws IOException {
             if (writer.isStarted()) {
                 LOG.warn("request {} ({}) failed after its response had started: {}", id, path(), error.text());
-                note(RequestObserver.Failure.CUT_OFF, error.text(), Optional.empty());
+                recordFailure(RequestObserver.Failure.CUT_OFF, error.text(), Optional.empty());
                 return false;
             }
             if (error.code().status() >= 500) {
@@ -350,9 +350,9 @@ final class RequestRunner {
                         error.code().code(), error.text());
             }
             if (error.code() != S3ErrorCode.NOT_MODIFIED) {
-                note(error.code().code(), error.text(), error.refused());
+                recordFailure(error.code().code(), error.text(), error.rejectedName());
             }
-            writer = new ResponseWriter(exchange.channel(), Pace.begin(limits));
+            writer = new ResponseWriter(exchange.channel(), ClientStallDetector.begin(limits));
             try {
                 return send(
                         frontend.isPresent() ? frontend.get().error(error) : ResponseHeads.error(error, path(), id));
@@ -362,23 +362,23 @@ final class RequestRunner {
         }
 
         /** Records only the first failure, since it causes the later ones. */
-        private void note(String code, String message, Optional<String> refused) {
+        private void recordFailure(String code, String message, Optional<String> refused) {
             if (failure.isEmpty()) {
                 failure = Optional.of(new RequestObserver.Failure(code, message, refused));
             }
         }
 
         /** Notifies the observer, except of the peer site's frequent replication requests. */
-        private void report() {
-            if (otherSite) {
+        private void notifyObserver() {
+            if (fromPeerSite) {
                 return;
             }
             try {
-                observer.ended(new RequestObserver.Request(id, caller, target.map(Target::operation),
-                        target.flatMap(Target::bucket), target.flatMap(Target::key),
-                        status, failure, exchange.body().received(), writer.sent(),
+                observer.onRequestFinished(new RequestObserver.Request(id, caller, target.map(RoutedRequest::operation),
+                        target.flatMap(RoutedRequest::bucket), target.flatMap(RoutedRequest::key),
+                        status, failure, exchange.body().receivedBytes(), writer.sentBytes(),
                         Duration.ofNanos(System.nanoTime() - start), exchange.connection().client(),
-                        target.map(Target::head)));
+                        target.map(RoutedRequest::head)));
             } catch (RuntimeException e) {
                 LOG.error("request {} could not be written to the request log", id, e);
             }

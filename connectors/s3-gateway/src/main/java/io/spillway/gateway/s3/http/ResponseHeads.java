@@ -26,17 +26,17 @@ final class ResponseHeads {
     /** The Date header of the latest second. */
     private static volatile Map.Entry<Long, String> lastDate = Map.entry(Long.MIN_VALUE, "");
 
-    private final SiteDoor site;
+    private final PeerSiteHandler site;
     private final Clock clock;
     private final NamespaceName namespace;
     private final Optional<Frontend> frontend;
     private final Map<String, String> extra;
 
-    ResponseHeads(SiteDoor site, Clock clock, Map<String, String> extra) {
+    ResponseHeads(PeerSiteHandler site, Clock clock, Map<String, String> extra) {
         this(site, clock, extra, Optional.empty(), NamespaceName.DEFAULT);
     }
 
-    private ResponseHeads(SiteDoor site, Clock clock, Map<String, String> extra, Optional<Frontend> frontend,
+    private ResponseHeads(PeerSiteHandler site, Clock clock, Map<String, String> extra, Optional<Frontend> frontend,
             NamespaceName namespace) {
         this.namespace = namespace;
         this.frontend = frontend;
@@ -79,7 +79,7 @@ final class ResponseHeads {
         head.headers()
                 .set(HttpHeaderNames.DATE, date()).set(HttpHeaderNames.SERVER, "Spillway");
         extra.forEach(head.headers()::set);
-        site.asOf(namespace).ifPresent(time -> head.headers().set("x-spillway-as-of", time));
+        site.replicatedUpTo(namespace).ifPresent(time -> head.headers().set("x-spillway-as-of", time));
         for (Map.Entry<String, String> header : response.headers().entrySet()) {
             head.headers().set(header.getKey(), header.getValue());
         }

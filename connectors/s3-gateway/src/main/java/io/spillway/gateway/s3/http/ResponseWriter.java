@@ -24,7 +24,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCounted;
 import io.netty.util.concurrent.Future;
 import io.spillway.cluster.api.object.ObjectContent;
-import io.spillway.cluster.api.object.ObjectContent.FileStretch;
+import io.spillway.cluster.api.object.ObjectContent.VerifiedRegion;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,28 +32,28 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes one response in pieces from the request's virtual thread. Data in files is verified and sent zero-copy; other
- * data goes through pooled direct buffers. At most {@value #IN_FLIGHT} pieces are in flight, and a client that reads
+ * data goes through pooled direct buffers. At most {@value #MAX_PIECES_IN_FLIGHT} pieces are in flight, and a client that reads
  * too slowly is disconnected.
  */
 final class ResponseWriter {
     private static final Logger LOG = LoggerFactory.getLogger(ResponseWriter.class);
     /** One piece is being filled, one sent, and one passed between the threads. */
-    static final int IN_FLIGHT = 3;
+    static final int MAX_PIECES_IN_FLIGHT = 3;
     /** For a smaller response, reopening the file costs more than copying the bytes. */
-    private static final int LEAST_SENT_UNREAD = 64 << 10;
+    private static final int MIN_ZERO_COPY_BYTES = 64 << 10;
 
     private final Channel channel;
-    private final Pace pace;
-    private final Semaphore room = new Semaphore(IN_FLIGHT);
+    private final ClientStallDetector stallDetector;
+    private final Semaphore writePermits = new Semaphore(MAX_PIECES_IN_FLIGHT);
     /** Bytes written to the socket but not yet reported to the stall detector. */
-    private final AtomicInteger taken = new AtomicInteger();
+    private final AtomicInteger unreportedBytes = new AtomicInteger();
     private volatile @Nullable Throwable failure;
     private boolean started;
     private long sent;
 
-    ResponseWriter(Channel channel, Pace pace) {
+    ResponseWriter(Channel channel, ClientStallDetector stallDetector) {
         this.channel = channel;
-        this.pace = pace;
+        this.stallDetector = stallDetector;
     }
 
     /**
@@ -61,7 +61,7 @@ final class ResponseWriter {
      * the connection closes after it.
      */
     void write(HttpResponse head, byte[] body) throws IOException {
-        hand(Optional.of(head), body, true);
+        submitWrite(Optional.of(head), body, true);
         if (body.length > 0 || !HttpUtil.isKeepAlive(head)) {
             awaitAllSent();
         }
@@ -73,14 +73,14 @@ final class ResponseWriter {
      * @param last whether this ends the response; if so, waits until the socket has accepted everything
      */
     void write(Optional<HttpResponse> head, byte[] bytes, boolean last) throws IOException {
-        hand(head, bytes, last);
+        submitWrite(head, bytes, last);
         if (last) {
             awaitAllSent();
         }
     }
 
-    private void hand(Optional<HttpResponse> head, byte[] bytes, boolean last) throws IOException {
-        takeRoom();
+    private void submitWrite(Optional<HttpResponse> head, byte[] bytes, boolean last) throws IOException {
+        acquireWritePermit();
         started = true;
         channel.eventLoop().execute(() -> {
             if (head.isPresent()) {
@@ -88,7 +88,7 @@ final class ResponseWriter {
             }
             ByteBuf content = Unpooled.wrappedBuffer(bytes);
             var _ = channel.writeAndFlush(last ? new DefaultLastHttpContent(content) : new DefaultHttpContent(content),
-                    giveRoomBack(bytes.length));
+                    releasePermitWhenSent(bytes.length));
         });
     }
 
@@ -98,16 +98,16 @@ final class ResponseWriter {
      */
     void write(HttpResponse head, ObjectContent content, long length) throws IOException, ObjectStoreException {
         // Zero-copy transfers cannot use TLS.
-        boolean unread = length >= LEAST_SENT_UNREAD && channel.pipeline().get(SslHandler.class) == null;
+        boolean zeroCopy = length >= MIN_ZERO_COPY_BYTES && channel.pipeline().get(SslHandler.class) == null;
         long left = length;
         do {
-            takeRoom();
-            Piece piece = unread ? piece(content, left) : filled(content, left);
+            acquireWritePermit();
+            Piece piece = zeroCopy ? nextPiece(content, left) : readBufferedPiece(content, left);
             left -= piece.bytes();
             boolean withHead = !started;
             boolean last = left == 0;
             started = true;
-            hand(piece, () -> {
+            submitWrite(piece, () -> {
                 if (withHead) {
                     var _ = channel.write(head);
                 }
@@ -124,23 +124,23 @@ final class ResponseWriter {
         ReferenceCounted message();
     }
 
-    private record Unread(StretchRegion message, int bytes) implements Piece {}
+    private record ZeroCopyPiece(SharedFileRegion message, int bytes) implements Piece {}
 
-    private record Filled(ByteBuf message, int bytes) implements Piece {}
+    private record BufferedPiece(ByteBuf message, int bytes) implements Piece {}
 
-    private Piece piece(ObjectContent content, long left) throws IOException, ObjectStoreException {
-        Optional<FileStretch> stretch = content.stretch();
+    private Piece nextPiece(ObjectContent content, long left) throws IOException, ObjectStoreException {
+        Optional<VerifiedRegion> stretch = content.nextFileRegion();
         return stretch.isPresent()
-                ? new Unread(new StretchRegion(stretch.get()), stretch.get().length())
-                : filled(content, left);
+                ? new ZeroCopyPiece(new SharedFileRegion(stretch.get()), stretch.get().length())
+                : readBufferedPiece(content, left);
     }
 
-    private Piece filled(ObjectContent content, long left) throws IOException, ObjectStoreException {
+    private Piece readBufferedPiece(ObjectContent content, long left) throws IOException, ObjectStoreException {
         ByteBuf buffer = fill(content, left);
-        return new Filled(buffer, buffer.readableBytes());
+        return new BufferedPiece(buffer, buffer.readableBytes());
     }
 
-    private void hand(Piece piece, Runnable send) {
+    private void submitWrite(Piece piece, Runnable send) {
         try {
             channel.eventLoop().execute(send);
         } catch (RejectedExecutionException e) {
@@ -151,16 +151,16 @@ final class ResponseWriter {
 
     private void send(Piece piece, boolean last) {
         switch (piece) {
-            case Filled(ByteBuf buffer, int _) -> {
+            case BufferedPiece(ByteBuf buffer, int _) -> {
                 HttpContent content = last ? new DefaultLastHttpContent(buffer) : new DefaultHttpContent(buffer);
-                var _ = channel.writeAndFlush(content, giveRoomBack(piece.bytes()));
+                var _ = channel.writeAndFlush(content, releasePermitWhenSent(piece.bytes()));
             }
-            case Unread(StretchRegion region, int _) when last -> {
-                var _ = channel.write(region).addListener(this::noteFailure).addListener(this::warnOfFile);
-                var _ = channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT, giveRoomBack(piece.bytes()));
+            case ZeroCopyPiece(SharedFileRegion region, int _) when last -> {
+                var _ = channel.write(region).addListener(this::recordFailure).addListener(this::logFileFailure);
+                var _ = channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT, releasePermitWhenSent(piece.bytes()));
             }
-            case Unread(StretchRegion region, int _) -> {
-                var _ = channel.writeAndFlush(region, giveRoomBack(piece.bytes())).addListener(this::warnOfFile);
+            case ZeroCopyPiece(SharedFileRegion region, int _) -> {
+                var _ = channel.writeAndFlush(region, releasePermitWhenSent(piece.bytes())).addListener(this::logFileFailure);
             }
         }
     }
@@ -171,7 +171,7 @@ final class ResponseWriter {
     }
 
     /** Returns the body bytes known to have been written to the socket. */
-    long sent() {
+    long sentBytes() {
         return sent;
     }
 
@@ -197,54 +197,54 @@ final class ResponseWriter {
         }
     }
 
-    private ChannelPromise giveRoomBack(int bytes) {
+    private ChannelPromise releasePermitWhenSent(int bytes) {
         ChannelPromise promise = channel.newPromise();
         var _ = promise.addListener(sent -> {
-            noteFailure(sent);
-            taken.addAndGet(bytes);
-            room.release();
+            recordFailure(sent);
+            unreportedBytes.addAndGet(bytes);
+            writePermits.release();
         });
         return promise;
     }
 
-    private void noteFailure(Future<?> sent) {
+    private void recordFailure(Future<?> sent) {
         if (sent.cause() != null && failure == null) {
             failure = sent.cause();
         }
     }
 
     /** Logs a file that became unreadable between verification and sending, which nothing else reports. */
-    private void warnOfFile(Future<?> sent) {
+    private void logFileFailure(Future<?> sent) {
         Throwable cause = sent.cause();
-        if (cause != null && !isOfTheConnection(cause)) {
+        if (cause != null && !isConnectionFailure(cause)) {
             LOG.warn("a response to {} was truncated because its file could not be sent: {}", channel.remoteAddress(),
                     cause.getMessage());
         }
     }
 
-    private static boolean isOfTheConnection(Throwable cause) {
+    private static boolean isConnectionFailure(Throwable cause) {
         String message = String.valueOf(cause.getMessage());
         return cause instanceof ClosedChannelException || message.contains("Broken pipe")
                 || message.contains("Connection reset");
     }
 
     private void awaitAllSent() throws IOException {
-        for (int place = 0; place < IN_FLIGHT; place++) {
-            takeRoom();
+        for (int permit = 0; permit < MAX_PIECES_IN_FLIGHT; permit++) {
+            acquireWritePermit();
         }
     }
 
-    private void takeRoom() throws IOException {
-        long patience = pace.patience();
-        long start = pace.now();
+    private void acquireWritePermit() throws IOException {
+        long timeoutNanos = stallDetector.remainingNanos();
+        long start = stallDetector.now();
         try {
-            if (patience <= 0 || !room.tryAcquire(patience, TimeUnit.NANOSECONDS)) {
+            if (timeoutNanos <= 0 || !writePermits.tryAcquire(timeoutNanos, TimeUnit.NANOSECONDS)) {
                 throw new IOException("the client read the response too slowly");
             }
-            pace.waitedSince(start);
-            int bytes = taken.getAndSet(0);
+            stallDetector.recordWaitSince(start);
+            int bytes = unreportedBytes.getAndSet(0);
             sent += bytes;
-            pace.moved(bytes);
+            stallDetector.recordBytes(bytes);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted while writing a response: the gateway is shutting down", e);
@@ -256,10 +256,10 @@ final class ResponseWriter {
     }
 
     /** Sends a file range zero-copy where the transport supports it, then releases the range. */
-    private static final class StretchRegion extends DefaultFileRegion {
-        private final FileStretch stretch;
+    private static final class SharedFileRegion extends DefaultFileRegion {
+        private final VerifiedRegion stretch;
 
-        StretchRegion(FileStretch stretch) {
+        SharedFileRegion(VerifiedRegion stretch) {
             super(stretch.file(), stretch.offset(), stretch.length());
             this.stretch = stretch;
         }

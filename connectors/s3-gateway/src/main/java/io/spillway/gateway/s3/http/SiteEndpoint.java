@@ -24,20 +24,20 @@ final class SiteEndpoint {
      * Fits a metadata section or a 1 MiB object piece with its overhead, and the possibly larger set of all access
      * keys.
      */
-    private static final int MAX_SITE_CALL = 16 << 20;
-    private static final int FIRST_OF_SITE_CALL = 8 << 10;
+    private static final int MAX_REQUEST_BYTES = 16 << 20;
+    private static final int INITIAL_BUFFER_BYTES = 8 << 10;
     /** The factor is large because each growth copies the buffer. */
-    private static final long GROWTH_OF_SITE_CALL = 16;
+    private static final long BUFFER_GROWTH_FACTOR = 16;
     /** A request is in memory three times: as received, decrypted and parsed. */
     private static final long SITE_CALL_COPIES = 3;
     /** Allows every namespace four long polls and 40 calls with object data. Large servers share the rest. */
-    private static final int SITE_CALLS = 32 + 48 * Namespaces.MAX;
+    private static final int MAX_CONCURRENT_REQUESTS = 32 + 48 * Namespaces.MAX_NAMESPACES;
     /** Holds a sealed piece of an object. */
     private static final int PIECE_BUFFER = (1 << 20) + (64 << 10);
     /** The account whose heap share the peer site's requests use. */
-    private static final AccountName SITE = new AccountName("other.site");
+    private static final AccountName HEAP_ACCOUNT = new AccountName("other.site");
 
-    private final Semaphore slots = new Semaphore(SITE_CALLS);
+    private final Semaphore slots = new Semaphore(MAX_CONCURRENT_REQUESTS);
     /**
      * Reusable buffers, at most one per slot. Over a WAN, pieces arrive so slowly that new buffers would cause full
      * garbage collections.
@@ -56,17 +56,17 @@ final class SiteEndpoint {
     }
 
     /** Holds the call's slot and memory until the response is sent, and returns the sender's result. */
-    boolean answer(Exchange exchange, SiteDoor.Visit visit, Sender sender)
+    boolean serve(Exchange exchange, PeerSiteHandler.PeerRequest request, Sender sender)
             throws S3Exception, ObjectStoreException, IOException {
         if (!slots.tryAcquire()) {
             throw StoreErrors.retryLater(S3ErrorCode.SLOW_DOWN, "Too many concurrent requests from the peer site.", retryAfter);
         }
-        try (HeapBudget.Share heap = budget.new Share(SITE)) {
-            byte[] call = visit.isNew() ? read(exchange, heap) : new byte[0];
-            exchange.connection().begins();
-            return sender.send(new S3Response(200, Map.of(), new S3Response.Sealed(answerOf(visit, call))));
+        try (HeapBudget.Share heap = budget.new Share(HEAP_ACCOUNT)) {
+            byte[] call = request.isNew() ? read(exchange, heap) : new byte[0];
+            exchange.connection().markBusy();
+            return sender.send(new S3Response(200, Map.of(), new S3Response.Sealed(invokeHandler(request, call))));
         } finally {
-            exchange.connection().ended();
+            exchange.connection().markIdle();
             slots.release();
         }
     }
@@ -74,20 +74,20 @@ final class SiteEndpoint {
     /** Reads the body, reserving memory for the bytes received rather than the declared length. */
     private byte[] read(Exchange exchange, HeapBudget.Share heap) throws S3Exception, IOException {
         long length = exchange.announcedLength().orElse(0L);
-        if (length > MAX_SITE_CALL) {
-            throw new S3Exception(S3ErrorCode.ENTITY_TOO_LARGE, "A call has at most " + MAX_SITE_CALL + " bytes.");
+        if (length > MAX_REQUEST_BYTES) {
+            throw new S3Exception(S3ErrorCode.ENTITY_TOO_LARGE, "A call has at most " + MAX_REQUEST_BYTES + " bytes.");
         }
-        ByteBuffer call = ByteBuffer.allocate((int) Math.min(length, FIRST_OF_SITE_CALL));
-        heap.hold(call.capacity() * SITE_CALL_COPIES);
+        ByteBuffer call = ByteBuffer.allocate((int) Math.min(length, INITIAL_BUFFER_BYTES));
+        heap.reserve(call.capacity() * SITE_CALL_COPIES);
         while (call.position() < length && exchange.body().read(call) >= 0) {
             if (!call.hasRemaining() && call.position() < length) {
                 if (length > PIECE_BUFFER / 2 && length <= PIECE_BUFFER) {
                     // Its copies exist only for a moment, and not all at once.
-                    heap.hold(PIECE_BUFFER + length);
+                    heap.reserve(PIECE_BUFFER + length);
                     return readPiece(exchange, pieceBuffer().limit((int) length).put(call.flip()));
                 }
-                int more = (int) Math.min(length, GROWTH_OF_SITE_CALL * call.capacity());
-                heap.hold(more * SITE_CALL_COPIES);
+                int more = (int) Math.min(length, BUFFER_GROWTH_FACTOR * call.capacity());
+                heap.reserve(more * SITE_CALL_COPIES);
                 call = ByteBuffer.allocate(more).put(call.flip());
             }
         }
@@ -115,9 +115,9 @@ final class SiteEndpoint {
         return call;
     }
 
-    private static byte[] answerOf(SiteDoor.Visit visit, byte[] call) throws S3Exception {
+    private static byte[] invokeHandler(PeerSiteHandler.PeerRequest request, byte[] call) throws S3Exception {
         try {
-            return visit.answer(call);
+            return request.respond(call);
         } catch (IOException e) {
             throw new S3Exception(S3ErrorCode.SERVICE_UNAVAILABLE, String.valueOf(e.getMessage()));
         }

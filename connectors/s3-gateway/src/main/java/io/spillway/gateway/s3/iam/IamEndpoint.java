@@ -31,12 +31,12 @@ public final class IamEndpoint {
     /** Fifty tags take a hundred parameters. */
     private static final int MAX_PARAMETERS = 160;
     /** The body is held as bytes, as text, and decoded. */
-    private static final long COPIES = 4;
+    private static final long HEAP_PER_BYTE = 4;
     /**
      * Memory up to this size is bounded by the connection limit alone, so unauthenticated clients that exhaust the
      * budget cannot block ordinary calls.
      */
-    private static final long UNCOUNTED = 16 << 10;
+    private static final long UNBUDGETED_BYTES = 16 << 10;
     private static final String STS_VERSION = "2011-06-15";
 
     private final IamApi api;
@@ -61,7 +61,7 @@ public final class IamEndpoint {
                         .startsWith("application/x-www-form-urlencoded");
     }
 
-    public S3Response answer(RequestHead head, BodyReader body, HeapBudget.Share heap, String requestId,
+    public S3Response serve(RequestHead head, BodyReader body, HeapBudget.Share heap, String requestId,
             InetAddress client) throws IOException {
         try {
             byte[] form = read(body, heap);
@@ -73,10 +73,10 @@ public final class IamEndpoint {
                     : "https://iam.amazonaws.com/doc/2010-05-08/";
             Map<String, ?> result = api
                     .perform(new IamApi.Request(action, parameters, signer, client.getHostAddress(), secure));
-            XmlOutput xml = XmlOutput.in(namespace, action + "Response");
+            XmlOutput xml = XmlOutput.inNamespace(namespace, action + "Response");
             write(xml, action + "Result", result);
             byte[] document = xml.open("ResponseMetadata").element("RequestId", requestId).bytes();
-            hold(heap, document.length);
+            reserveHeap(heap, document.length);
             return response(200, document, requestId);
         } catch (IamException e) {
             return error(e.code().status(), e.code().text(), e.text(), requestId);
@@ -93,14 +93,14 @@ public final class IamEndpoint {
             if (form.size() > MAX_BODY) {
                 throw invalid("The request body exceeds " + MAX_BODY + " bytes.");
             }
-            hold(heap, COPIES * form.size());
+            reserveHeap(heap, HEAP_PER_BYTE * form.size());
         }
         return form.toByteArray();
     }
 
-    private static void hold(HeapBudget.Share heap, long bytes) throws IOException, S3Exception {
-        if (bytes > UNCOUNTED) {
-            heap.hold(bytes);
+    private static void reserveHeap(HeapBudget.Share heap, long bytes) throws IOException, S3Exception {
+        if (bytes > UNBUDGETED_BYTES) {
+            heap.reserve(bytes);
         }
     }
 
@@ -148,7 +148,7 @@ public final class IamEndpoint {
 
     private static S3Response error(int status, String code, String message, String requestId) {
         return response(status,
-                XmlOutput.in("https://sts.amazonaws.com/doc/2011-06-15/", "ErrorResponse").open("Error")
+                XmlOutput.inNamespace("https://sts.amazonaws.com/doc/2011-06-15/", "ErrorResponse").open("Error")
                         .element("Type", status < 500 ? "Sender" : "Receiver").element("Code", code)
                         .element("Message", message).close().element("RequestId", requestId).bytes(),
                 requestId);

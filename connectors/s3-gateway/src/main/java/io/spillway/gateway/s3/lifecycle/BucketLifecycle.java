@@ -27,8 +27,8 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 import io.spillway.policy.lifecycle.Lifecycle;
 import io.spillway.policy.lifecycle.Lifecycle.Expiration;
 import io.spillway.policy.lifecycle.Lifecycle.Filter;
-import io.spillway.policy.lifecycle.Lifecycle.FormerExpiration;
-import io.spillway.policy.lifecycle.Lifecycle.FormerTransition;
+import io.spillway.policy.lifecycle.Lifecycle.NoncurrentExpiration;
+import io.spillway.policy.lifecycle.Lifecycle.NoncurrentTransition;
 import io.spillway.policy.lifecycle.Lifecycle.LifecycleRule;
 import io.spillway.policy.lifecycle.Lifecycle.SmallObjects;
 import io.spillway.policy.lifecycle.Lifecycle.Transition;
@@ -38,7 +38,7 @@ import io.spillway.policy.lifecycle.LifecycleReader;
 
 /** Gets, puts and deletes the lifecycle configuration of a bucket. A put replaces all rules. */
 public final class BucketLifecycle {
-    private static final String SMALL = "x-amz-transition-default-minimum-object-size";
+    private static final String MIN_OBJECT_SIZE_HEADER = "x-amz-transition-default-minimum-object-size";
     /** A configuration is one metadata log entry, whose limit is twice this size. */
     private static final int MAX_BODY = 512 << 10;
 
@@ -53,12 +53,12 @@ public final class BucketLifecycle {
     public S3Response get(S3Call call) throws S3Exception, ObjectStoreException {
         StoredLifecycle stored = containers.lifecycle(call.context(), call.bucket()).orElseThrow(
                 () -> new S3Exception(S3ErrorCode.NO_SUCH_LIFECYCLE, "The lifecycle configuration does not exist")
-                        .detail("BucketName", call.bucket().local()));
-        return S3Response.xml(document(stored.read())).with(SMALL, stored.smallObjects().header());
+                        .detail("BucketName", call.bucket().localName()));
+        return S3Response.xml(document(stored.parseRules())).with(MIN_OBJECT_SIZE_HEADER, stored.smallObjects().header());
     }
 
     public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        String header = call.header(SMALL).orElse(SmallObjects.STAY.header());
+        String header = call.header(MIN_OBJECT_SIZE_HEADER).orElse(SmallObjects.STAY.header());
         SmallObjects small = SmallObjects.of(header).orElseThrow(() -> S3Exception.invalidRequest(
                 "Invalid TransitionDefaultMinimumObjectSize found: " + header + ". It is "
                         + SmallObjects.STAY.header() + " or " + SmallObjects.STAY_OUT_OF_WARM_CLASSES.header()));
@@ -66,17 +66,17 @@ public final class BucketLifecycle {
         Lifecycle lifecycle = read(text);
         for (String storageClass : lifecycle.storageClasses()) {
             if (!Lifecycle.STORAGE_CLASSES.contains(storageClass)) {
-                requireShown(call.owner(), storageClass);
+                requireKnownCustomClass(call.owner(), storageClass);
             }
             requireDestination(call.owner(), storageClass);
         }
         String written = new String(document(lifecycle).bytes(), StandardCharsets.UTF_8);
         containers.setLifecycle(call.context(), call.bucket(), Optional.of(new StoredLifecycle(written, small)));
-        return S3Response.of(200).with(SMALL, small.header());
+        return S3Response.of(200).with(MIN_OBJECT_SIZE_HEADER, small.header());
     }
 
     /** A class that S3 does not have must be one that listings show here. Format 23 could not read such a rule. */
-    private void requireShown(AccountName account, String storageClass) throws S3Exception, ObjectStoreException {
+    private void requireKnownCustomClass(AccountName account, String storageClass) throws S3Exception, ObjectStoreException {
         if (storageClass.equalsIgnoreCase(ObjectStat.STANDARD)
                 || Lifecycle.STORAGE_CLASSES.contains(storageClass.toUpperCase(Locale.ROOT))
                 || classes.destination(account, storageClass) instanceof Destination.Missing) {
@@ -109,7 +109,7 @@ public final class BucketLifecycle {
 
     private static Lifecycle read(String text) throws S3Exception {
         try {
-            return LifecycleReader.withAnyClass(text, BucketLifecycle::newId);
+            return LifecycleReader.readWithAnyClass(text, BucketLifecycle::newId);
         } catch (LifecycleException e) {
             throw new S3Exception(switch (e.kind()) {
                 case MALFORMED_XML -> S3ErrorCode.MALFORMED_XML;
@@ -128,16 +128,16 @@ public final class BucketLifecycle {
         XmlOutput xml = XmlOutput.result("LifecycleConfiguration");
         for (LifecycleRule rule : lifecycle.rules()) {
             xml.open("Rule").element("ID", rule.id());
-            filter(xml, rule.filter());
+            writeFilter(xml, rule.filter());
             xml.element("Status", rule.enabled() ? "Enabled" : "Disabled");
-            rule.expiration().ifPresent(expiration -> expiration(xml, expiration));
+            rule.expiration().ifPresent(expiration -> writeExpiration(xml, expiration));
             for (Transition transition : rule.transitions()) {
-                when(xml.open("Transition"), transition.when()).element("StorageClass", transition.storageClass())
+                writeSchedule(xml.open("Transition"), transition.when()).element("StorageClass", transition.storageClass())
                         .close();
             }
-            rule.formerExpiration().ifPresent(expiration -> former(xml, expiration));
-            for (FormerTransition transition : rule.formerTransitions()) {
-                former(xml.open("NoncurrentVersionTransition"), transition.days(), transition.newer())
+            rule.noncurrentExpiration().ifPresent(expiration -> writeNoncurrent(xml, expiration));
+            for (NoncurrentTransition transition : rule.noncurrentTransitions()) {
+                writeNoncurrent(xml.open("NoncurrentVersionTransition"), transition.days(), transition.newer())
                         .element("StorageClass", transition.storageClass()).close();
             }
             rule.abortAfter().ifPresent(days -> xml.open("AbortIncompleteMultipartUpload")
@@ -147,13 +147,13 @@ public final class BucketLifecycle {
         return xml;
     }
 
-    private static void filter(XmlOutput xml, Filter filter) {
+    private static void writeFilter(XmlOutput xml, Filter filter) {
         if (filter.form() == Filter.Form.PREFIX) {
             xml.element("Prefix", filter.prefix());
             return;
         }
         xml.open("Filter");
-        boolean several = filter.parts() > 1;
+        boolean several = filter.conditionCount() > 1;
         if (several) {
             xml.open("And");
         }
@@ -169,27 +169,27 @@ public final class BucketLifecycle {
         xml.close();
     }
 
-    private static void expiration(XmlOutput xml, Expiration expiration) {
+    private static void writeExpiration(XmlOutput xml, Expiration expiration) {
         xml.open("Expiration");
         switch (expiration) {
-            case Expiration.Objects(When when) -> when(xml, when);
+            case Expiration.Objects(When when) -> writeSchedule(xml, when);
             case Expiration.LoneMarkers(boolean deleted) -> xml.element("ExpiredObjectDeleteMarker", deleted);
         }
         xml.close();
     }
 
-    private static XmlOutput when(XmlOutput xml, When when) {
+    private static XmlOutput writeSchedule(XmlOutput xml, When when) {
         return switch (when) {
             case When.Days(int days) -> xml.element("Days", days);
             case When.Date(var midnight) -> xml.element("Date", HttpDates.xml(midnight));
         };
     }
 
-    private static void former(XmlOutput xml, FormerExpiration expiration) {
-        former(xml.open("NoncurrentVersionExpiration"), expiration.days(), expiration.newer()).close();
+    private static void writeNoncurrent(XmlOutput xml, NoncurrentExpiration expiration) {
+        writeNoncurrent(xml.open("NoncurrentVersionExpiration"), expiration.days(), expiration.newer()).close();
     }
 
-    private static XmlOutput former(XmlOutput xml, int days, int newer) {
+    private static XmlOutput writeNoncurrent(XmlOutput xml, int days, int newer) {
         return xml.element("NoncurrentDays", days).element("NewerNoncurrentVersions",
                 Optional.of(newer).filter(count -> count > 0).map(String::valueOf));
     }

@@ -28,7 +28,7 @@ public enum KeyEncoding {
     }
 
     /** Adds the EncodingType element if keys are encoded. */
-    public void announce(XmlOutput xml) {
+    public void writeEncodingType(XmlOutput xml) {
         if (this == URL) {
             xml.element("EncodingType", "url");
         }

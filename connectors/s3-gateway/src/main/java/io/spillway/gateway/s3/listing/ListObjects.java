@@ -36,7 +36,7 @@ public final class ListObjects {
      * A version marker with a position, used where the ID alone could not resume a listing after its version is
      * deleted.
      */
-    private static final Pattern POSITIONED = Pattern.compile("(.+)~([0-9]{1,18})");
+    private static final Pattern MARKER_WITH_POSITION = Pattern.compile("(.+)~([0-9]{1,18})");
 
     private final ObjectStore objects;
 
@@ -44,22 +44,22 @@ public final class ListObjects {
         this.objects = objects;
     }
 
-    public S3Response first(S3Call call) throws S3Exception, ObjectStoreException, IOException {
+    public S3Response listV1(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         Query query = call.query();
         KeyEncoding encoding = KeyEncoding.of(query);
         String marker = query.get("marker").orElse("");
         ListRequest request = request(query, marker);
-        Listing page = page(call, request, encoding);
-        XmlOutput xml = begin("ListBucketResult", call, encoding, request);
+        Listing page = readPage(call, request, encoding);
+        XmlOutput xml = startResult("ListBucketResult", call, encoding, request);
         xml.element("Marker", encoding.apply(marker)).element("IsTruncated", page.next().isPresent());
         if (!request.delimiter().isEmpty()) {
             xml.element("NextMarker", page.next().map(encoding::apply));
         }
-        contents(call, xml, ListedDetails.none(page, encoding), /* withOwners= */ true);
+        writeContents(call, xml, ListedDetails.none(page, encoding), /* withOwners= */ true);
         return S3Response.xml(xml);
     }
 
-    public S3Response second(S3Call call) throws S3Exception, ObjectStoreException, IOException {
+    public S3Response listV2(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         Query query = call.query();
         if (!query.get("list-type").equals(Optional.of("2"))) {
             throw S3Exception.invalidArgument("list-type", query.get("list-type").orElse(""),
@@ -72,20 +72,20 @@ public final class ListObjects {
         ListRequest request = request(query, after);
         ListedDetails details = query.get("spillway-metadata").equals(Optional.of("true"))
                 ? ListedDetails.read(objects, call, request, encoding)
-                : ListedDetails.none(page(call, request, encoding), encoding);
+                : ListedDetails.none(readPage(call, request, encoding), encoding);
         Listing page = details.page().listing();
-        XmlOutput xml = begin("ListBucketResult", call, encoding, request);
+        XmlOutput xml = startResult("ListBucketResult", call, encoding, request);
         xml.element("StartAfter", startAfter.map(encoding::apply)).element("ContinuationToken", token)
                 .element("KeyCount", page.objects().size() + page.prefixes().size())
                 .element("IsTruncated", page.next().isPresent())
                 .element("NextContinuationToken", page.next().map(ContinuationToken::encode));
-        contents(call, xml, details, query.get("fetch-owner").filter(fetch -> fetch.equals("true"))
+        writeContents(call, xml, details, query.get("fetch-owner").filter(fetch -> fetch.equals("true"))
                 .isPresent());
         return S3Response.xml(xml);
     }
 
     /** Serves ListObjectVersions: versions and delete markers, newest first within each key. */
-    public S3Response versions(S3Call call) throws S3Exception, ObjectStoreException, IOException {
+    public S3Response listVersions(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         KeyEncoding encoding = KeyEncoding.of(call.query());
         String keyMarker = call.query().get("key-marker").orElse("");
         Optional<String> versionMarker = call.query().get("version-id-marker").filter(text -> !text.isEmpty());
@@ -97,28 +97,28 @@ public final class ListObjects {
         Optional<VersionId> after = Optional.empty();
         OptionalLong position = OptionalLong.empty();
         if (versionMarker.isPresent()) {
-            Matcher positioned = POSITIONED.matcher(versionMarker.get());
+            Matcher positioned = MARKER_WITH_POSITION.matcher(versionMarker.get());
             position = positioned.matches() ? OptionalLong.of(Long.parseLong(positioned.group(2))) : position;
             after = Optional.of(ResourcePath.version(position.isPresent() ? positioned.group(1) : versionMarker.get()));
         }
-        VersionListing page = page(call, new VersionListRequest(request.prefix(), request.delimiter(), keyMarker, after,
+        VersionListing page = readPage(call, new VersionListRequest(request.prefix(), request.delimiter(), keyMarker, after,
                 position, request.limit()), encoding);
-        XmlOutput xml = begin("ListVersionsResult", call, encoding, request);
+        XmlOutput xml = startResult("ListVersionsResult", call, encoding, request);
         xml.element("KeyMarker", encoding.apply(keyMarker)).element("VersionIdMarker", versionMarker.orElse(""))
                 .element("IsTruncated", page.nextKey().isPresent())
                 .element("NextKeyMarker", page.nextKey().map(encoding::apply))
                 .element("NextVersionIdMarker", page.nextVersion().map(id -> id
                         + (page.nextPosition().isPresent() ? "~" + page.nextPosition().getAsLong() : "")));
         for (VersionListing.Entry entry : page.entries()) {
-            version(call, xml, entry, encoding);
+            writeVersion(call, xml, entry, encoding);
         }
-        prefixes(xml, page.prefixes(), encoding);
+        writePrefixes(xml, page.prefixes(), encoding);
         return S3Response.xml(xml);
     }
 
-    private VersionListing page(S3Call call, VersionListRequest request, KeyEncoding encoding)
+    private VersionListing readPage(S3Call call, VersionListRequest request, KeyEncoding encoding)
             throws S3Exception, ObjectStoreException, IOException {
-        call.heap().hold(PageSize.HEAP);
+        call.heap().reserve(PageSize.HEAP_BYTES);
         VersionListing page = objects.listVersions(call.context(), call.bucket(), request);
         Stream<String> keys = page.entries().stream().map(entry -> entry.key().value());
         if (!PageSize.isTooLong(Stream.concat(keys, page.prefixes().stream()), encoding)) {
@@ -126,10 +126,10 @@ public final class ListObjects {
         }
         return objects.listVersions(call.context(), call.bucket(), new VersionListRequest(request.prefix(),
                 request.delimiter(), request.afterKey(), request.afterVersion(), request.afterPosition(),
-                PageSize.FEW));
+                PageSize.REDUCED));
     }
 
-    private void version(S3Call call, XmlOutput xml, VersionListing.Entry entry, KeyEncoding encoding)
+    private void writeVersion(S3Call call, XmlOutput xml, VersionListing.Entry entry, KeyEncoding encoding)
             throws ObjectStoreException {
         String owner = (entry instanceof VersionListing.Version listed
                 ? call.aclOf(listed.stat()).owner()
@@ -144,23 +144,23 @@ public final class ListObjects {
         if (entry instanceof VersionListing.Version(var _, ObjectStat stat, var _)) {
             xml.element("ETag", ObjectHeaders.quoted(stat.etag())).element("Size", stat.size())
                     .element("StorageClass", stat.storageClass());
-            checksum(xml, stat);
-            restoreStatus(call, xml, stat);
+            writeChecksum(xml, stat);
+            writeRestoreStatus(call, xml, stat);
         }
         xml.open("Owner").element("ID", owner).element("DisplayName", owner).close().close();
     }
 
     /** Returns the requested page, with fewer entries if their text would be too long. */
-    private Listing page(S3Call call, ListRequest request, KeyEncoding encoding)
+    private Listing readPage(S3Call call, ListRequest request, KeyEncoding encoding)
             throws S3Exception, ObjectStoreException, IOException {
-        call.heap().hold(PageSize.HEAP);
+        call.heap().reserve(PageSize.HEAP_BYTES);
         Listing page = objects.list(call.context(), call.bucket(), request);
         Stream<String> keys = page.objects().stream().map(stat -> stat.ref().key().value());
         if (!PageSize.isTooLong(Stream.concat(keys, page.prefixes().stream()), encoding)) {
             return page;
         }
         return objects.list(call.context(), call.bucket(),
-                new ListRequest(request.prefix(), request.delimiter(), request.after(), PageSize.FEW));
+                new ListRequest(request.prefix(), request.delimiter(), request.after(), PageSize.REDUCED));
     }
 
     private static ListRequest request(Query query, String after) throws S3Exception {
@@ -168,17 +168,17 @@ public final class ListObjects {
                 PageSize.of(query, "max-keys"));
     }
 
-    private static XmlOutput begin(String root, S3Call call, KeyEncoding encoding, ListRequest request) {
-        XmlOutput xml = XmlOutput.result(root).element("Name", call.bucket().local())
+    private static XmlOutput startResult(String root, S3Call call, KeyEncoding encoding, ListRequest request) {
+        XmlOutput xml = XmlOutput.result(root).element("Name", call.bucket().localName())
                 .element("Prefix", encoding.apply(request.prefix())).element("MaxKeys", request.limit());
         if (!request.delimiter().isEmpty()) {
             xml.element("Delimiter", encoding.apply(request.delimiter()));
         }
-        encoding.announce(xml);
+        encoding.writeEncodingType(xml);
         return xml;
     }
 
-    private void contents(S3Call call, XmlOutput xml, ListedDetails details, boolean withOwners)
+    private void writeContents(S3Call call, XmlOutput xml, ListedDetails details, boolean withOwners)
             throws ObjectStoreException {
         Listing page = details.page().listing();
         KeyEncoding encoding = details.encoding();
@@ -190,20 +190,20 @@ public final class ListObjects {
                 String id = call.aclOf(stat).owner().value();
                 xml.open("Owner").element("ID", id).element("DisplayName", id).close();
             }
-            checksum(xml, stat);
-            restoreStatus(call, xml, stat);
+            writeChecksum(xml, stat);
+            writeRestoreStatus(call, xml, stat);
             xml.element("StorageClass", stat.storageClass());
-            details.ofObject(xml, stat.ref().key().value());
+            details.writeObjectDetails(xml, stat.ref().key().value());
             xml.close();
         }
         for (String prefix : page.prefixes()) {
             xml.open("CommonPrefixes").element("Prefix", encoding.apply(prefix));
-            details.ofPrefix(xml, prefix);
+            details.writePrefixDetails(xml, prefix);
             xml.close();
         }
     }
 
-    private static void checksum(XmlOutput xml, ObjectStat stat) {
+    private static void writeChecksum(XmlOutput xml, ObjectStat stat) {
         if (!stat.checksums().isEmpty()) {
             Checksum checksum = stat.checksums().getFirst();
             xml.element("ChecksumAlgorithm", checksum.algorithm().name()).element("ChecksumType",
@@ -212,13 +212,13 @@ public final class ListObjects {
     }
 
     /** Writes RestoreStatus, the only optional attribute of a listing. */
-    private void restoreStatus(S3Call call, XmlOutput xml, ObjectStat stat) throws ObjectStoreException {
+    private void writeRestoreStatus(S3Call call, XmlOutput xml, ObjectStat stat) throws ObjectStoreException {
         if (!stat.isArchived() || !call.headers().has("x-amz-optional-object-attributes")) {
             return;
         }
         try {
-            objects.restoration(call.internal(), stat.ref()).ifPresent(restoration -> {
-                xml.open("RestoreStatus").element("IsRestoreInProgress", restoration instanceof Restoration.UnderWay);
+            objects.restoration(call.systemContext(), stat.ref()).ifPresent(restoration -> {
+                xml.open("RestoreStatus").element("IsRestoreInProgress", restoration instanceof Restoration.InProgress);
                 if (restoration instanceof Restoration.Done(Instant end)) {
                     xml.element("RestoreExpiryDate", HttpDates.xml(end));
                 }
@@ -229,7 +229,7 @@ public final class ListObjects {
         }
     }
 
-    private static void prefixes(XmlOutput xml, List<String> prefixes, KeyEncoding encoding) {
+    private static void writePrefixes(XmlOutput xml, List<String> prefixes, KeyEncoding encoding) {
         for (String prefix : prefixes) {
             xml.open("CommonPrefixes").element("Prefix", encoding.apply(prefix)).close();
         }
@@ -238,20 +238,20 @@ public final class ListObjects {
     /** An opaque token that holds the key after which a listing continues. */
     private static final class ContinuationToken {
         /** Distinguishes tokens from plain keys, and this format from later ones. */
-        private static final String MARK = "1:";
+        private static final String FORMAT_PREFIX = "1:";
 
         private ContinuationToken() {}
 
         static String encode(String after) {
             return Base64.getUrlEncoder().withoutPadding()
-                    .encodeToString((MARK + after).getBytes(StandardCharsets.UTF_8));
+                    .encodeToString((FORMAT_PREFIX + after).getBytes(StandardCharsets.UTF_8));
         }
 
         static String decode(String token) throws S3Exception {
             try {
                 String text = new String(Base64.getUrlDecoder().decode(token), StandardCharsets.UTF_8);
-                if (text.startsWith(MARK)) {
-                    return text.substring(MARK.length());
+                if (text.startsWith(FORMAT_PREFIX)) {
+                    return text.substring(FORMAT_PREFIX.length());
                 }
             } catch (IllegalArgumentException _) {
                 // Invalid base64 is rejected below, like any other invalid token.

@@ -30,7 +30,7 @@ record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) 
     /** Reads a page, with fewer entries if their text would be too long. */
     static ListedDetails read(FileOperations store, S3Call call, ListRequest request, KeyEncoding encoding)
             throws S3Exception, ObjectStoreException, IOException {
-        call.heap().hold(PageSize.HEAP);
+        call.heap().reserve(PageSize.HEAP_BYTES);
         for (int limit = request.limit();; limit = Math.ceilDiv(limit, 4)) {
             FileOperations.DetailedListing page = store.listDetails(call.context(), call.bucket(),
                     new ListRequest(request.prefix(), request.delimiter(), request.after(), limit));
@@ -46,7 +46,7 @@ record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) 
         }
     }
 
-    void ofObject(XmlOutput xml, String key) {
+    void writeObjectDetails(XmlOutput xml, String key) {
         Details details = page.details().get(key);
         if (details != null) {
             xml.element("ContentType", typeIfEmpty(details).map(encoding::apply));
@@ -57,14 +57,14 @@ record ListedDetails(FileOperations.DetailedListing page, KeyEncoding encoding) 
         }
     }
 
-    void ofPrefix(XmlOutput xml, String prefix) {
+    void writePrefixDetails(XmlOutput xml, String prefix) {
         if (page.markers().contains(prefix)) {
             xml.open("Marker");
             Details marker = page.details().get(prefix);
             if (marker != null) {
                 xml.element("LastModified", HttpDates.xml(marker.stat().modified())).element("ETag",
                         ObjectHeaders.quoted(marker.stat().etag()));
-                ofObject(xml, prefix);
+                writeObjectDetails(xml, prefix);
             }
             xml.close();
         }

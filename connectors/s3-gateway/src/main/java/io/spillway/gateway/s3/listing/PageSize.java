@@ -13,17 +13,17 @@ public final class PageSize {
     public static final int MAX = 1000;
 
     /** This many keys always fit {@link #MAX_TEXT}, whatever their length and characters. */
-    public static final int FEW = 128;
+    public static final int REDUCED = 128;
     /** The memory to build a page: the store's keys, the XML text and its copy. */
-    public static final long HEAP = 4 << 20;
+    public static final long HEAP_BYTES = 4 << 20;
     /** The maximum characters of all keys in a page. */
     private static final long MAX_TEXT = 1 << 20;
 
     private PageSize() {}
 
-    /** Returns whether these keys are too long for one page, which must then shrink to {@link #FEW} entries. */
+    /** Returns whether these keys are too long for one page, which must then shrink to {@link #REDUCED} entries. */
     public static boolean isTooLong(Stream<String> keys, KeyEncoding encoding) {
-        return keys.mapToLong(key -> XmlOutput.width(encoding.apply(key))).sum() > MAX_TEXT;
+        return keys.mapToLong(key -> XmlOutput.escapedLength(encoding.apply(key))).sum() > MAX_TEXT;
     }
 
     public static int of(Query query, String parameter) throws S3Exception {

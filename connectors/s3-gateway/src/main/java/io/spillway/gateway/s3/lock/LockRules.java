@@ -29,9 +29,9 @@ public final class LockRules {
     private static final String UNTIL = "x-amz-object-lock-retain-until-date";
     private static final String HOLD = "x-amz-object-lock-legal-hold";
     private static final String BYPASS = "x-amz-bypass-governance-retention";
-    private static final String NEW_BUCKET = "x-amz-bucket-object-lock-enabled";
+    private static final String LOCK_ENABLED_HEADER = "x-amz-bucket-object-lock-enabled";
     /** Dates must have a four-digit year. */
-    private static final Instant LAST = Instant.parse("9999-12-31T23:59:59Z");
+    private static final Instant MAX_RETAIN_UNTIL = Instant.parse("9999-12-31T23:59:59Z");
     private static final int MAX_YEARS = 100;
     private static final int MAX_DAYS = 36_500;
 
@@ -49,27 +49,27 @@ public final class LockRules {
         Optional<Retention> retention = Optional.empty();
         if (mode.isPresent()) {
             retention = Optional.of(new Retention(
-                    one(Mode.values(), mode.get(),
+                    parseEnum(Mode.values(), mode.get(),
                             () -> S3Exception.invalidArgument(MODE, mode.get(), "Unknown wormMode directive.")),
-                    date(until.get(), () -> S3Exception.invalidArgument(UNTIL, until.get(),
+                    parseDate(until.get(), () -> S3Exception.invalidArgument(UNTIL, until.get(),
                             "The retain until date must be provided in ISO 8601 format"))));
         }
         return new ObjectLock(retention, hold.isEmpty()
                 ? Optional.empty()
-                : Optional.of(one(LegalHold.values(), hold.get(), () -> S3Exception.invalidArgument(HOLD, hold.get(),
+                : Optional.of(parseEnum(LegalHold.values(), hold.get(), () -> S3Exception.invalidArgument(HOLD, hold.get(),
                         "Legal Hold must be either of 'ON' or 'OFF'"))));
     }
 
     /** Returns whether a CreateBucket request enables object lock. */
-    public static boolean ofNewBucket(Headers headers) throws S3Exception {
-        return flag(headers, NEW_BUCKET);
+    public static boolean isLockRequested(Headers headers) throws S3Exception {
+        return parseBoolean(headers, LOCK_ENABLED_HEADER);
     }
 
     public static Bypass bypass(Headers headers) throws S3Exception {
-        return flag(headers, BYPASS) ? Bypass.GOVERNANCE : Bypass.NONE;
+        return parseBoolean(headers, BYPASS) ? Bypass.GOVERNANCE : Bypass.NONE;
     }
 
-    private static boolean flag(Headers headers, String name) throws S3Exception {
+    private static boolean parseBoolean(Headers headers, String name) throws S3Exception {
         String value = headers.single(name).orElse("false");
         if (!value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")) {
             throw S3Exception.invalidArgument(name, value, name + " is true or false, not " + value);
@@ -90,7 +90,7 @@ public final class LockRules {
 
     static LegalHold legalHold(byte[] document) throws S3Exception {
         String status = children(XmlInput.open(document, "LegalHold"), "Status").getOrDefault("Status", "");
-        return one(LegalHold.values(), status, () -> XmlInput.malformed("Status is ON or OFF, not " + status));
+        return parseEnum(LegalHold.values(), status, () -> XmlInput.malformed("Status is ON or OFF, not " + status));
     }
 
     /** An empty document ends the retention. */
@@ -100,7 +100,7 @@ public final class LockRules {
             return Optional.empty();
         }
         String until = parts.getOrDefault("RetainUntilDate", "");
-        return Optional.of(new Retention(mode(parts), date(until,
+        return Optional.of(new Retention(mode(parts), parseDate(until,
                 () -> XmlInput.malformed("RetainUntilDate is a date such as 2030-01-01T00:00:00Z, not " + until))));
     }
 
@@ -153,7 +153,7 @@ public final class LockRules {
 
     private static Mode mode(Map<String, String> parts) throws S3Exception {
         String mode = parts.getOrDefault("Mode", "");
-        return one(Mode.values(), mode, () -> XmlInput.malformed("Mode is GOVERNANCE or COMPLIANCE, not " + mode));
+        return parseEnum(Mode.values(), mode, () -> XmlInput.malformed("Mode is GOVERNANCE or COMPLIANCE, not " + mode));
     }
 
     /** Reads the current element's children, each of which may appear once. */
@@ -169,15 +169,15 @@ public final class LockRules {
     }
 
     /** Parses a constant case-sensitively, as S3 does. */
-    private static <E extends Enum<E>> E one(E[] values, String name, Supplier<S3Exception> otherwise)
+    private static <E extends Enum<E>> E parseEnum(E[] values, String name, Supplier<S3Exception> otherwise)
             throws S3Exception {
         return Arrays.stream(values).filter(value -> value.name().equals(name)).findFirst().orElseThrow(otherwise);
     }
 
-    private static Instant date(String text, Supplier<S3Exception> otherwise) throws S3Exception {
+    private static Instant parseDate(String text, Supplier<S3Exception> otherwise) throws S3Exception {
         try {
             Instant date = OffsetDateTime.parse(text).toInstant().truncatedTo(ChronoUnit.MILLIS);
-            if (!date.isAfter(LAST)) {
+            if (!date.isAfter(MAX_RETAIN_UNTIL)) {
                 return date;
             }
         } catch (DateTimeException _) {

@@ -26,11 +26,11 @@ public final class ObjectLocks {
         this.store = store;
     }
 
-    public S3Response ofBucket(S3Call call) throws S3Exception, ObjectStoreException {
+    public S3Response getConfiguration(S3Call call) throws S3Exception, ObjectStoreException {
         ObjectLock.Settings settings = store.objectLock(call.context(), call.bucket()).orElseThrow(
                 () -> new S3Exception(S3ErrorCode.OBJECT_LOCK_CONFIGURATION_NOT_FOUND,
                         "Object Lock configuration does not exist for this bucket").detail("BucketName",
-                                call.bucket().local()));
+                                call.bucket().localName()));
         XmlOutput xml = XmlOutput.result("ObjectLockConfiguration").element("ObjectLockEnabled", "Enabled");
         settings.retention().ifPresent(retention -> {
             Period period = retention.period();
@@ -42,13 +42,13 @@ public final class ObjectLocks {
         return S3Response.xml(xml);
     }
 
-    public S3Response putOfBucket(S3Call call) throws S3Exception, ObjectStoreException, IOException {
+    public S3Response putConfiguration(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         store.setObjectLock(call.context(), call.bucket(), LockRules.settings(document(call)));
         return S3Response.of(200);
     }
 
     public S3Response retention(S3Call call) throws S3Exception, ObjectStoreException {
-        ObjectLock.Retention retention = lock(call).retention().orElseThrow(ObjectLocks::none);
+        ObjectLock.Retention retention = readLock(call).retention().orElseThrow(ObjectLocks::noLockConfiguration);
         return S3Response.xml(XmlOutput.result("Retention").element("Mode", retention.mode().name())
                 .element("RetainUntilDate", HttpDates.xml(retention.until())));
     }
@@ -58,7 +58,7 @@ public final class ObjectLocks {
     }
 
     public S3Response legalHold(S3Call call) throws S3Exception, ObjectStoreException {
-        ObjectLock.LegalHold hold = lock(call).hold().orElseThrow(ObjectLocks::none);
+        ObjectLock.LegalHold hold = readLock(call).hold().orElseThrow(ObjectLocks::noLockConfiguration);
         return S3Response.xml(XmlOutput.result("LegalHold").element("Status", hold.name()));
     }
 
@@ -67,7 +67,7 @@ public final class ObjectLocks {
     }
 
     private S3Response change(S3Call call, Change change, Bypass bypass) throws S3Exception, ObjectStoreException {
-        store.lock(call.context(), call.object(), change, bypass);
+        store.changeLock(call.context(), call.object(), change, bypass);
         return S3Response.of(200);
     }
 
@@ -75,15 +75,15 @@ public final class ObjectLocks {
         return call.checkedBody().readSmall(MAX_BODY, call.heap());
     }
 
-    private ObjectLock lock(S3Call call) throws S3Exception, ObjectStoreException {
+    private ObjectLock readLock(S3Call call) throws S3Exception, ObjectStoreException {
         ObjectStat stat = store.stat(call.context(), call.object());
-        if (stat.lock().equals(ObjectLock.NONE) && store.objectLock(call.internal(), call.bucket()).isEmpty()) {
+        if (stat.lock().equals(ObjectLock.NONE) && store.objectLock(call.systemContext(), call.bucket()).isEmpty()) {
             throw new ObjectStoreException.NotLocking();
         }
         return stat.lock();
     }
 
-    private static S3Exception none() {
+    private static S3Exception noLockConfiguration() {
         return new S3Exception(S3ErrorCode.NO_SUCH_OBJECT_LOCK_CONFIGURATION,
                 "The specified object does not have a ObjectLock configuration");
     }

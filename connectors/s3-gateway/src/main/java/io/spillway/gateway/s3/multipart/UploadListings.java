@@ -34,28 +34,28 @@ public final class UploadListings {
         this.uploads = uploads;
     }
 
-    public S3Response parts(S3Call call) throws S3Exception, ObjectStoreException, IOException {
+    public S3Response listParts(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         Query query = call.query();
         KeyEncoding encoding = KeyEncoding.of(query);
         int limit = PageSize.of(query, "max-parts");
         int after = marker(query.get("part-number-marker"));
-        call.heap().hold(PageSize.HEAP);
+        call.heap().reserve(PageSize.HEAP_BYTES);
         PartListing page = uploads.listParts(call.context(), UploadParameters.upload(call), after, limit);
-        XmlOutput xml = XmlOutput.result("ListPartsResult").element("Bucket", call.bucket().local())
+        XmlOutput xml = XmlOutput.result("ListPartsResult").element("Bucket", call.bucket().localName())
                 .element("Key", encoding.apply(call.key().value())).element("UploadId", query.get("uploadId"));
-        encoding.announce(xml);
-        owner(xml, call, page.parties()).element("StorageClass", ObjectStat.STANDARD).element("PartNumberMarker", after)
+        encoding.writeEncodingType(xml);
+        writeOwner(xml, call, page.parties()).element("StorageClass", ObjectStat.STANDARD).element("PartNumberMarker", after)
                 .element("MaxParts", limit).element("IsTruncated", page.next().isPresent());
         xml.element("NextPartNumberMarker",
                 page.next().orElse(page.parts().isEmpty() ? 0 : page.parts().getLast().number()));
         page.checksum().ifPresent(algorithm -> xml.element("ChecksumAlgorithm", algorithm.name())
                 .element("ChecksumType", page.kind().name()));
-        page.parts().forEach(part -> part(xml, part, page.checksum().isPresent() ? part.checksums() : List.of()));
-        return UploadParameters.dated(S3Response.xml(xml),
+        page.parts().forEach(part -> writePart(xml, part, page.checksum().isPresent() ? part.checksums() : List.of()));
+        return UploadParameters.withAbortHeaders(S3Response.xml(xml),
                 uploads.deadline(call.context(), UploadParameters.upload(call)));
     }
 
-    private static void part(XmlOutput xml, PartStat part, List<Checksum> checksums) {
+    private static void writePart(XmlOutput xml, PartStat part, List<Checksum> checksums) {
         xml.open("Part").element("PartNumber", part.number())
                 .element("LastModified", HttpDates.xml(part.modified()))
                 .element("ETag", ObjectHeaders.quoted(part.etag())).element("Size", part.size());
@@ -65,7 +65,7 @@ public final class UploadListings {
         xml.close();
     }
 
-    public S3Response uploads(S3Call call) throws S3Exception, ObjectStoreException, IOException {
+    public S3Response listUploads(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         Query query = call.query();
         KeyEncoding encoding = KeyEncoding.of(query);
         String delimiter = query.get("delimiter").orElse("");
@@ -79,19 +79,19 @@ public final class UploadListings {
                 : Optional.empty();
         UploadListRequest request = new UploadListRequest(query.get("prefix").orElse(""), delimiter, keyMarker,
                 afterUpload, PageSize.of(query, "max-uploads"));
-        UploadListing page = page(call, request, encoding);
-        XmlOutput xml = XmlOutput.result("ListMultipartUploadsResult").element("Bucket", call.bucket().local())
+        UploadListing page = readPage(call, request, encoding);
+        XmlOutput xml = XmlOutput.result("ListMultipartUploadsResult").element("Bucket", call.bucket().localName())
                 .element("KeyMarker", encoding.apply(keyMarker)).element("UploadIdMarker", uploadMarker.orElse(""))
                 .element("Prefix", encoding.apply(request.prefix())).element("MaxUploads", request.limit())
                 .element("IsTruncated", page.nextKey().isPresent());
         if (!delimiter.isEmpty()) {
             xml.element("Delimiter", encoding.apply(delimiter));
         }
-        encoding.announce(xml);
+        encoding.writeEncodingType(xml);
         xml.element("NextKeyMarker", page.nextKey().map(encoding::apply))
                 .element("NextUploadIdMarker", page.nextUpload().map(UploadId::value));
         for (var upload : page.uploads()) {
-            upload(xml, upload, encoding, call);
+            writeUpload(xml, upload, encoding, call);
         }
         page.prefixes().forEach(prefix -> xml.open("CommonPrefixes").element("Prefix", encoding.apply(prefix))
                 .close());
@@ -99,32 +99,32 @@ public final class UploadListings {
     }
 
     /** Returns the requested page, with fewer entries if their text would be too long. */
-    private UploadListing page(S3Call call, UploadListRequest request, KeyEncoding encoding)
+    private UploadListing readPage(S3Call call, UploadListRequest request, KeyEncoding encoding)
             throws S3Exception, ObjectStoreException, IOException {
-        call.heap().hold(PageSize.HEAP);
+        call.heap().reserve(PageSize.HEAP_BYTES);
         UploadListing page = uploads.listUploads(call.context(), call.bucket(), request);
         Stream<String> keys = page.uploads().stream().map(upload -> upload.key().value());
         if (!PageSize.isTooLong(Stream.concat(keys, page.prefixes().stream()), encoding)) {
             return page;
         }
         return uploads.listUploads(call.context(), call.bucket(), new UploadListRequest(request.prefix(),
-                request.delimiter(), request.afterKey(), request.afterUpload(), PageSize.FEW));
+                request.delimiter(), request.afterKey(), request.afterUpload(), PageSize.REDUCED));
     }
 
-    private static void upload(XmlOutput xml, UploadListing.Upload upload, KeyEncoding encoding, S3Call call)
+    private static void writeUpload(XmlOutput xml, UploadListing.Upload upload, KeyEncoding encoding, S3Call call)
             throws ObjectStoreException {
         xml.open("Upload").element("Key", encoding.apply(upload.key().value()))
                 .element("UploadId", upload.id().value());
-        owner(xml, call, upload.parties()).element("StorageClass", ObjectStat.STANDARD).element("Initiated",
+        writeOwner(xml, call, upload.parties()).element("StorageClass", ObjectStat.STANDARD).element("Initiated",
                 HttpDates.xml(upload.begun()));
         upload.checksum().ifPresent(algorithm -> xml.element("ChecksumAlgorithm", algorithm.name())
                 .element("ChecksumType", upload.kind().name()));
         xml.close();
     }
 
-    private static XmlOutput owner(XmlOutput xml, S3Call call, MultipartUploads.Parties parties)
+    private static XmlOutput writeOwner(XmlOutput xml, S3Call call, MultipartUploads.Parties parties)
             throws ObjectStoreException {
-        String account = call.configuration().access().effective(parties.acl(), call.owner()).owner().value();
+        String account = call.configuration().access().effectiveAcl(parties.acl(), call.owner()).owner().value();
         String initiator = parties.initiator().map(Initiator::id).orElse(account);
         return xml.open("Initiator").element("ID", initiator)
                 .element("DisplayName", initiator.substring(initiator.lastIndexOf('/') + 1)).close().open("Owner")

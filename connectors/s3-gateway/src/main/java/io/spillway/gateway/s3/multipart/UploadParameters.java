@@ -40,7 +40,7 @@ final class UploadParameters {
     }
 
     /** Adds the time at which a lifecycle rule will abort the upload. */
-    static S3Response dated(S3Response response, Optional<Deadline> aborts) {
+    static S3Response withAbortHeaders(S3Response response, Optional<Deadline> aborts) {
         return aborts.map(due -> response.with("x-amz-abort-date", HttpDates.header(due.at()))
                 .with("x-amz-abort-rule-id", headerSafe(due.rule()))).orElse(response);
     }

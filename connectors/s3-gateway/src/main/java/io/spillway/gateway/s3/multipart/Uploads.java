@@ -43,7 +43,7 @@ public final class Uploads {
     public S3Response create(S3Call call) throws S3Exception, ObjectStoreException {
         // Clients that will copy parts send a metadata directive. It is only validated, since the request carries the
         // attributes anyway.
-        RequestAttributes.replaces(call.headers(), RequestAttributes.METADATA_DIRECTIVE);
+        RequestAttributes.isReplaceDirective(call.headers(), RequestAttributes.METADATA_DIRECTIVE);
         Optional<String> name = call.header("x-amz-checksum-algorithm");
         Optional<ChecksumAlgorithm> algorithm = name.isPresent()
                 ? Optional.of(ChecksumNames.parse("x-amz-checksum-algorithm", name.get()))
@@ -56,15 +56,15 @@ public final class Uploads {
         Checksum.Kind kind = UploadParameters.kind(algorithm, type);
         Set<ChecksumAlgorithm> kept = algorithm.stream().collect(Collectors.toSet());
         PutRequest request = new PutRequest(call.bucket(), call.key(),
-                classes.remembered(call, RequestAttributes.of(call, store)),
+                classes.withRequestedClass(call, RequestAttributes.of(call, store)),
                 TagRules.ofNewObject(call.headers()), kept,
                 RequestAttributes.storagePolicy(call.headers()), WriteCondition.ALWAYS,
                 LockRules.ofNewObject(call.headers()));
-        UploadId id = store.createUpload(EncryptionHeaders.ofWrite(call), request, kind);
-        S3Response response = UploadParameters.dated(S3Response.xml(XmlOutput.result("InitiateMultipartUploadResult")
-                .element("Bucket", call.bucket().local()).element("Key", call.key().value())
+        UploadId id = store.createUpload(EncryptionHeaders.writeContext(call), request, kind);
+        S3Response response = UploadParameters.withAbortHeaders(S3Response.xml(XmlOutput.result("InitiateMultipartUploadResult")
+                .element("Bucket", call.bucket().localName()).element("Key", call.key().value())
                 .element("UploadId", id.value())),
-                store.deadline(call.internal(), new UploadRef(call.bucket(), call.key(), id)));
+                store.deadline(call.systemContext(), new UploadRef(call.bucket(), call.key(), id)));
         response = EncryptionHeaders.describe(call,
                 store.encryption(call.context(), new UploadRef(call.bucket(), call.key(), id)), response);
         return algorithm.isEmpty()
@@ -75,7 +75,7 @@ public final class Uploads {
 
     public S3Response putPart(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         int number = UploadParameters.partNumber(call.query().get("partNumber").orElse(""));
-        PartStat part = store.putPart(EncryptionHeaders.ofWrite(call), UploadParameters.upload(call), number,
+        PartStat part = store.putPart(EncryptionHeaders.writeContext(call), UploadParameters.upload(call), number,
                 call.body());
         S3Response response = S3Response.of(200).with("etag", ObjectHeaders.quoted(part.etag()));
         for (Checksum checksum : part.checksums()) {
@@ -93,14 +93,14 @@ public final class Uploads {
             throw S3Exception.invalidRequest("A part has at most " + ObjectWriter.MAX_PUT_BYTES
                     + " bytes; specify a smaller range with x-amz-copy-source-range");
         }
-        PartStat part = store.copyPart(EncryptionHeaders.ofWrite(call), UploadParameters.upload(call), number,
+        PartStat part = store.copyPart(EncryptionHeaders.writeContext(call), UploadParameters.upload(call), number,
                 source.ref(), range);
         XmlOutput xml = XmlOutput.result("CopyPartResult").element("LastModified", HttpDates.xml(part.modified()))
                 .element("ETag", ObjectHeaders.quoted(part.etag()));
         for (Checksum checksum : part.checksums()) {
             xml.element(ChecksumNames.element(checksum.algorithm()), ChecksumNames.encode(checksum, 0));
         }
-        return source.named(EncryptionHeaders.describe(call, part.encryption(), S3Response.xml(xml)));
+        return source.withSourceVersion(EncryptionHeaders.describe(call, part.encryption(), S3Response.xml(xml)));
     }
 
     public S3Response abort(S3Call call) throws S3Exception, ObjectStoreException {

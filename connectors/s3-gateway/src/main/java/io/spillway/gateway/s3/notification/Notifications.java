@@ -29,7 +29,7 @@ public final class Notifications {
     /** These limits are S3's. */
     private static final int MAX_RULES = 100;
     private static final int MAX_ID = 255;
-    private static final int MAX_AFFIX = 1024;
+    private static final int MAX_FILTER_LENGTH = 1024;
     private static final String NAME = "([A-Za-z0-9][A-Za-z0-9_-]{0,62})";
     /** Matches Spillway's webhook ARNs, and MinIO's so that its scripts work. */
     private static final Pattern ARN = Pattern.compile(
@@ -50,8 +50,8 @@ public final class Notifications {
             rule.events().forEach(event -> xml.element("Event", event));
             if (!rule.prefix().isEmpty() || !rule.suffix().isEmpty()) {
                 xml.open("Filter").open("S3Key");
-                affix(xml, "prefix", rule.prefix());
-                affix(xml, "suffix", rule.suffix());
+                writeFilterRule(xml, "prefix", rule.prefix());
+                writeFilterRule(xml, "suffix", rule.suffix());
                 xml.close().close();
             }
             xml.close();
@@ -59,7 +59,7 @@ public final class Notifications {
         return S3Response.xml(xml);
     }
 
-    private static void affix(XmlOutput xml, String name, String value) {
+    private static void writeFilterRule(XmlOutput xml, String name, String value) {
         if (!value.isEmpty()) {
             xml.open("FilterRule").element("Name", name).element("Value", value).close();
         }
@@ -102,7 +102,7 @@ public final class Notifications {
         String id = UUID.randomUUID().toString();
         String arn = "";
         List<String> events = new ArrayList<>();
-        Affixes affixes = new Affixes();
+        KeyFilter affixes = new KeyFilter();
         while (xml.nextChild()) {
             String name = xml.name();
             if (name.equals("Id")) {
@@ -129,7 +129,7 @@ public final class Notifications {
     }
 
     private static String event(String name) throws S3Exception {
-        if (ObjectEvent.named(name).isEmpty()) {
+        if (ObjectEvent.matching(name).isEmpty()) {
             throw S3Exception.invalidArgument("Event", name,
                     "The event \"" + name
                             + "\" is not supported for notifications; docs/reference/s3.md lists those that are");
@@ -147,7 +147,7 @@ public final class Notifications {
     }
 
     /** The prefix and suffix that keys must have. */
-    private static final class Affixes {
+    private static final class KeyFilter {
         private String prefix = "";
         private String suffix = "";
 
@@ -171,9 +171,9 @@ public final class Notifications {
                     default -> throw XmlInput.malformed("unknown element " + xml.name());
                 }
             }
-            if (value.length() > MAX_AFFIX) {
+            if (value.length() > MAX_FILTER_LENGTH) {
                 throw S3Exception.invalidArgument("FilterRule", value,
-                        "A filter's value has at most " + MAX_AFFIX + " characters");
+                        "A filter's value has at most " + MAX_FILTER_LENGTH + " characters");
             }
             switch (name) {
                 case "prefix" -> prefix = value;

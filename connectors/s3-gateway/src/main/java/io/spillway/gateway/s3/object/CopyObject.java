@@ -51,7 +51,7 @@ public final class CopyObject {
         boolean ontoItself = source.stat().ref().container().equals(call.bucket())
                 && source.stat().ref().key().equals(call.key());
         boolean unchanged = ontoItself && !source.exact() && replacement.isEmpty() && policy.isEmpty()
-                && checksums.isEmpty() && EncryptionHeaders.ofWrite(call).encryption().equals(Encryption.Request.NONE);
+                && checksums.isEmpty() && EncryptionHeaders.writeContext(call).encryption().equals(Encryption.Request.NONE);
         Optional<String> storageClass = classes.of(call, source.stat().storageClass());
         // A copy in place applies the bucket's default encryption to an older object.
         if (unchanged && !call.headers().has(RequestedClass.HEADER)
@@ -63,20 +63,20 @@ public final class CopyObject {
         CopyRequest request = new CopyRequest(source.ref(), call.bucket(), call.key(), replacement,
                 tags(call), checksums, policy, RequestAttributes.condition(call.headers()),
                 LockRules.ofNewObject(call.headers()));
-        ObjectStat made = copy(call, request);
+        ObjectStat created = copy(call, request);
         // A copy in place keeps its bytes in their target, unless it names STANDARD. Some clients send that with every write,
         // so it starts a paid restore only where it is all that the copy asks for.
-        boolean recalls = unchanged || !(made.storageClass().equals(ObjectStat.STANDARD) || made.mayBeRestored());
-        classes.honour(call, made, storageClass.or(() -> call.headers().get(RequestedClass.HEADER)
+        boolean recalls = unchanged || !(created.storageClass().equals(ObjectStat.STANDARD) || created.mayBeRestored());
+        classes.queueMove(call, created, storageClass.or(() -> call.headers().get(RequestedClass.HEADER)
                 .filter(name -> name.equals(ObjectStat.STANDARD) && recalls)));
-        return source.named(ObjectHeaders.written(EncryptionHeaders.describe(call, made, result(made)), made));
+        return source.withSourceVersion(ObjectHeaders.withWriteHeaders(EncryptionHeaders.describe(call, created, result(created)), created));
     }
 
     private ObjectStat copy(S3Call call, CopyRequest request) throws S3Exception, ObjectStoreException {
         try {
             return call.header("x-spillway-delete-source").equals(Optional.of("true"))
-                    ? store.move(EncryptionHeaders.ofWrite(call), request)
-                    : store.copy(EncryptionHeaders.ofWrite(call), request);
+                    ? store.move(EncryptionHeaders.writeContext(call), request)
+                    : store.copy(EncryptionHeaders.writeContext(call), request);
         } catch (ObjectStoreException.NoSuchVersion e) {
             if (request.source().version().isEmpty()) {
                 throw e;
@@ -87,7 +87,7 @@ public final class CopyObject {
     }
 
     private static Optional<ObjectAttributes> replacement(S3Call call, ObjectAttributes source) throws S3Exception {
-        if (RequestAttributes.replaces(call.headers(), RequestAttributes.METADATA_DIRECTIVE)) {
+        if (RequestAttributes.isReplaceDirective(call.headers(), RequestAttributes.METADATA_DIRECTIVE)) {
             return Optional.of(RequestAttributes.of(call.headers(), source));
         }
         // A copy never inherits a website redirect.
@@ -103,7 +103,7 @@ public final class CopyObject {
 
     /** As in S3, the tagging header is ignored unless the tagging directive is REPLACE. */
     private static Optional<Tags> tags(S3Call call) throws S3Exception {
-        return RequestAttributes.replaces(call.headers(), "x-amz-tagging-directive")
+        return RequestAttributes.isReplaceDirective(call.headers(), "x-amz-tagging-directive")
                 ? Optional.of(TagRules.ofNewObject(call.headers()))
                 : Optional.empty();
     }

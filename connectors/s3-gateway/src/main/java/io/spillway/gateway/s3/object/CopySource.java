@@ -25,12 +25,12 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
     /** Looks up the source and checks the request's preconditions against it. */
     public static CopySource of(S3Call call, ObjectReader objects) throws S3Exception, ObjectStoreException {
         ObjectRef named = parse(call.header("x-amz-copy-source").orElse(""));
-        var source = new ObjectRef(named.container().in(call.namespace()), named.key(), named.version());
+        var source = new ObjectRef(named.container().inNamespace(call.namespace()), named.key(), named.version());
         ObjectStat stat = stat(call, objects, source);
         EncryptionHeaders.requireSourceKey(call, stat);
         ReadConditions conditions = ReadConditions.ofCopySource(call.headers());
         conditions.require(stat);
-        return new CopySource(conditions.any() ? stat.ref() : source, stat, source.version().isPresent());
+        return new CopySource(conditions.hasConditions() ? stat.ref() : source, stat, source.version().isPresent());
     }
 
     public static boolean namesVersion(S3Call call) throws S3Exception {
@@ -48,7 +48,7 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
     }
 
     /** Adds the source's version ID to the response. */
-    public S3Response named(S3Response response) {
+    public S3Response withSourceVersion(S3Response response) {
         return stat.publicId().map(version -> response.with("x-amz-copy-source-version-id", version.toString()))
                 .orElse(response);
     }
@@ -78,6 +78,6 @@ public record CopySource(ObjectRef ref, ObjectStat stat, boolean exact) {
         }
         ObjectRef current = ObjectRef.current(ResourcePath.container(path.substring(0, slash)),
                 ResourcePath.key(path.substring(slash + 1)));
-        return query < 0 ? current : current.at(ResourcePath.version(header.substring(query + VERSION.length())));
+        return query < 0 ? current : current.atVersion(ResourcePath.version(header.substring(query + VERSION.length())));
     }
 }

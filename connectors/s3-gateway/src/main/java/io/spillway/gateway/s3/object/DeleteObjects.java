@@ -32,7 +32,7 @@ public final class DeleteObjects {
     /** Fits a thousand keys of the maximum length. */
     private static final int MAX_BODY = 2 << 20;
     /** A request's deletes run concurrently so that they share the store's log syncs. */
-    private static final int PARALLEL = 16;
+    private static final int MAX_CONCURRENT_DELETES = 16;
 
     private final ObjectWriter objects;
 
@@ -42,7 +42,7 @@ public final class DeleteObjects {
 
     private record Outcome(Entry entry, Deletion deletion, Optional<S3Exception> error) {}
 
-    private static final Deletion NOTHING = new Deletion(Optional.empty(), false);
+    private static final Deletion NO_DELETION = new Deletion(Optional.empty(), false);
 
     public DeleteObjects(ObjectWriter objects) {
         this.objects = objects;
@@ -74,7 +74,7 @@ public final class DeleteObjects {
     private List<Outcome> deleteAll(S3Call call, List<Entry> entries, Bypass bypass)
             throws S3Exception, ObjectStoreException {
         List<Outcome> outcomes = new ArrayList<>(entries.size());
-        try (ExecutorService workers = Executors.newFixedThreadPool(PARALLEL, Thread.ofVirtual().factory())) {
+        try (ExecutorService workers = Executors.newFixedThreadPool(MAX_CONCURRENT_DELETES, Thread.ofVirtual().factory())) {
             List<Future<Outcome>> running = new ArrayList<>(entries.size());
             for (Entry entry : entries) {
                 running.add(workers.submit(() -> delete(call, entry, bypass)));
@@ -103,15 +103,15 @@ public final class DeleteObjects {
                     : WriteCondition.ALWAYS;
             ObjectRef current = ObjectRef.current(call.bucket(), key);
             ObjectRef ref = entry.version().isPresent()
-                    ? current.at(ResourcePath.version(entry.version().get()))
+                    ? current.atVersion(ResourcePath.version(entry.version().get()))
                     : current;
             return new Outcome(entry, objects.delete(call.context(), ref, condition, bypass), Optional.empty());
         } catch (ObjectStoreException.NoSuchContainer e) {
             throw e;
         } catch (ObjectStoreException e) {
-            return new Outcome(entry, NOTHING, Optional.of(StoreErrors.translate(e)));
+            return new Outcome(entry, NO_DELETION, Optional.of(StoreErrors.translate(e)));
         } catch (S3Exception e) {
-            return new Outcome(entry, NOTHING, Optional.of(e));
+            return new Outcome(entry, NO_DELETION, Optional.of(e));
         }
     }
 
@@ -136,7 +136,7 @@ public final class DeleteObjects {
     }
 
     /** Truncates an overlong key, which the error response echoes. The result is still too long to be valid. */
-    private static String cut(String key) {
+    private static String truncateOverlongKey(String key) {
         return key.codePointCount(0, key.length()) > ObjectKey.MAX_BYTES
                 ? key.substring(0, key.offsetByCodePoints(0, ObjectKey.MAX_BYTES + 1))
                 : key;
@@ -148,7 +148,7 @@ public final class DeleteObjects {
         Optional<String> etag = Optional.empty();
         while (xml.nextChild()) {
             switch (xml.name()) {
-                case "Key" -> key = Optional.of(cut(xml.text()));
+                case "Key" -> key = Optional.of(truncateOverlongKey(xml.text()));
                 case "ETag" -> etag = Optional.of(ReadConditions.ETagList.unquoted(xml.text()));
                 case "VersionId" -> version = Optional.of(xml.text());
                 case "LastModifiedTime", "Size" -> throw S3Exception

@@ -21,8 +21,8 @@ import io.spillway.gateway.s3.xml.XmlOutput;
 
 /** GetObjectAttributes: an object's attributes as XML, with the sizes and checksums of its parts. */
 public final class DescribeObject {
-    private static final String WANTED = "x-amz-object-attributes";
-    private static final Set<String> KNOWN = Set.of("ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize");
+    private static final String ATTRIBUTES_HEADER = "x-amz-object-attributes";
+    private static final Set<String> SUPPORTED_ATTRIBUTES = Set.of("ETag", "Checksum", "ObjectParts", "StorageClass", "ObjectSize");
     private static final int MAX_PARTS = 1000;
 
     private final ObjectReader objects;
@@ -32,7 +32,7 @@ public final class DescribeObject {
     }
 
     public S3Response handle(S3Call call) throws S3Exception, ObjectStoreException {
-        Set<String> wanted = wanted(call.headers().get(WANTED).orElse(""));
+        Set<String> wanted = parseRequestedAttributes(call.headers().get(ATTRIBUTES_HEADER).orElse(""));
         int after = number(call, "x-amz-part-number-marker", 0);
         int limit = Math.min(MAX_PARTS, number(call, "x-amz-max-parts", MAX_PARTS));
         ObjectStat stat = EncryptionHeaders.stat(call, objects);
@@ -51,7 +51,7 @@ public final class DescribeObject {
             xml.element("ChecksumType", checksums.getFirst().kind().name()).close();
         }
         if (wanted.contains("ObjectParts") && !stat.partSizes().isEmpty()) {
-            parts(xml, stat, after, limit);
+            writeParts(xml, stat, after, limit);
         }
         if (wanted.contains("StorageClass")) {
             xml.element("StorageClass", stat.storageClass());
@@ -62,7 +62,7 @@ public final class DescribeObject {
         return S3Response.xml(xml).with("last-modified", HttpDates.header(stat.modified())).of(stat.publicId());
     }
 
-    private static void parts(XmlOutput xml, ObjectStat stat, int after, int limit) {
+    private static void writeParts(XmlOutput xml, ObjectStat stat, int after, int limit) {
         List<Long> sizes = stat.partSizes();
         List<Checksum> checksums = StoredPartChecksums.of(stat);
         int first = Math.min(after, sizes.size());
@@ -81,15 +81,15 @@ public final class DescribeObject {
         xml.close();
     }
 
-    private static Set<String> wanted(String header) throws S3Exception {
+    private static Set<String> parseRequestedAttributes(String header) throws S3Exception {
         Set<String> wanted = Arrays.stream(header.split(",", -1)).map(String::strip).filter(name -> !name.isEmpty())
                 .collect(Collectors.toSet());
         if (wanted.isEmpty()) {
-            throw S3Exception.invalidRequest("The " + WANTED
+            throw S3Exception.invalidRequest("The " + ATTRIBUTES_HEADER
                     + " header specifying the attributes to be retrieved is either missing or empty");
         }
-        if (!KNOWN.containsAll(wanted)) {
-            throw S3Exception.invalidArgument(WANTED, header, "Invalid attribute name specified.");
+        if (!SUPPORTED_ATTRIBUTES.containsAll(wanted)) {
+            throw S3Exception.invalidArgument(ATTRIBUTES_HEADER, header, "Invalid attribute name specified.");
         }
         return wanted;
     }

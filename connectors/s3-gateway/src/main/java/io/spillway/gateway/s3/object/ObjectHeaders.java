@@ -32,7 +32,7 @@ public final class ObjectHeaders {
     private ObjectHeaders() {}
 
     /** Adds the version ID and expiration to a write's response. Like S3, it omits the null version. */
-    public static S3Response written(S3Response response, ObjectStat stat) {
+    public static S3Response withWriteHeaders(S3Response response, ObjectStat stat) {
         S3Response named = response.of(stat.publicId().filter(version -> !version.equals(VersionId.NULL)));
         return stat.expires().map(expires -> named.with(EXPIRATION, expiration(expires))).orElse(named);
     }
@@ -65,7 +65,7 @@ public final class ObjectHeaders {
             }
         }
         stat.attributes().metadata().forEach((name, value) -> headers.put(RequestAttributes.METADATA + name,
-                mailSafe(value)));
+                encodeRfc2047(value)));
         if (!stat.tags().equals(Tags.NONE)) {
             headers.put("x-amz-tagging-count", Integer.toString(stat.tags().pairs().size()));
         }
@@ -95,7 +95,7 @@ public final class ObjectHeaders {
     }
 
     /** Encodes a non-ASCII metadata value by RFC 2047, as S3 does. */
-    static String mailSafe(String value) {
+    static String encodeRfc2047(String value) {
         if (RequestAttributes.isAscii(value)) {
             return value;
         }

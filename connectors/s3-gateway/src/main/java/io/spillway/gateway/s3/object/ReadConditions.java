@@ -28,12 +28,12 @@ record ReadConditions(Headers headers, String prefix, S3ErrorCode notModified) {
         return new ReadConditions(headers, "x-amz-copy-source-", S3ErrorCode.PRECONDITION_FAILED);
     }
 
-    boolean any() {
+    boolean hasConditions() {
         return header("if-match").or(() -> header("if-none-match")).or(() -> header("if-modified-since"))
                 .or(() -> header("if-unmodified-since")).isPresent();
     }
 
-    boolean hold(ObjectStat stat) {
+    boolean areMet(ObjectStat stat) {
         try {
             require(stat);
             return true;

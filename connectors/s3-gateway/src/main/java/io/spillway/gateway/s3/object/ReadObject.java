@@ -30,7 +30,7 @@ public final class ReadObject {
 
     public S3Response get(S3Call call) throws S3Exception, ObjectStoreException {
         Selection.validate(call);
-        ObjectContent content = objects.get(EncryptionHeaders.ofRead(call), call.object());
+        ObjectContent content = objects.get(EncryptionHeaders.readContext(call), call.object());
         boolean handedOn = false;
         try {
             ObjectStat stat = content.stat();
@@ -80,7 +80,7 @@ public final class ReadObject {
             throws S3Exception, ObjectStoreException {
         Map<String, String> headers = new LinkedHashMap<>(ObjectHeaders.of(stat, call.query()));
         if (stat.mayBeRestored()) {
-            archive.restoration(call.internal(), stat.ref())
+            archive.restoration(call.systemContext(), stat.ref())
                     .ifPresent(known -> headers.put("x-amz-restore", RestoreObject.header(known)));
         }
         Optional<ByteRange> range = range(selection);

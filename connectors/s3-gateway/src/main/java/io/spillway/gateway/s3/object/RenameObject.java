@@ -30,19 +30,19 @@ public final class RenameObject {
         this.store = store;
     }
 
-    public S3Response object(S3Call call) throws S3Exception, ObjectStoreException {
+    public S3Response renameObject(S3Call call) throws S3Exception, ObjectStoreException {
         Headers headers = call.headers();
         var onSource = new ReadConditions(headers, SOURCE + "-", S3ErrorCode.PRECONDITION_FAILED);
         var onDestination = new ReadConditions(headers, "", S3ErrorCode.PRECONDITION_FAILED);
         WriteCondition condition = RequestAttributes.condition(headers);
         boolean mayBeAbsent = condition.equals(WriteCondition.ALWAYS) || condition.equals(WriteCondition.IF_ABSENT);
         store.rename(call.context(),
-                new FileOperations.RenameRequest(call.bucket(), source(call), call.key(), onSource::hold,
-                        destination -> destination.map(onDestination::hold).orElse(mayBeAbsent), token(call)));
+                new FileOperations.RenameRequest(call.bucket(), source(call), call.key(), onSource::areMet,
+                        destination -> destination.map(onDestination::areMet).orElse(mayBeAbsent), token(call)));
         return S3Response.of(200);
     }
 
-    public S3Response prefix(S3Call call) throws S3Exception, ObjectStoreException {
+    public S3Response renamePrefix(S3Call call) throws S3Exception, ObjectStoreException {
         FileOperations.RenamedPage page = store.renamePrefix(call.context(), prefixes(call));
         return S3Response.xml(XmlOutput.result("RenamePrefixResult").element("Renamed", page.objects())
                 .element("IsTruncated", page.truncated()));
@@ -53,8 +53,8 @@ public final class RenameObject {
         try {
             return new FileOperations.PrefixRename(call.bucket(), source, call.key(),
                     RequestAttributes.condition(call.headers()).equals(WriteCondition.IF_ABSENT)
-                            ? FileOperations.Existing.REFUSE
-                            : FileOperations.Existing.REPLACE);
+                            ? FileOperations.ConflictMode.REFUSE
+                            : FileOperations.ConflictMode.REPLACE);
         } catch (IllegalArgumentException e) {
             throw S3Exception.invalidArgument(SOURCE, source.value(), String.valueOf(e.getMessage()));
         }
@@ -64,7 +64,7 @@ public final class RenameObject {
     private static ObjectKey source(S3Call call) throws S3Exception {
         String header = call.header(SOURCE).orElse("");
         String path = PercentCoding.decodePath(header.startsWith("/") ? header.substring(1) : header);
-        String bucket = call.bucket().local() + "/";
+        String bucket = call.bucket().localName() + "/";
         String key = path.startsWith(bucket) ? path.substring(bucket.length()) : path;
         if (key.isEmpty() || header.contains("?")) {
             throw S3Exception.invalidArgument(SOURCE, header, SOURCE + " must be /BUCKET/KEY, URL-encoded");

@@ -48,7 +48,7 @@ public final class RequestAttributes {
             }
             try {
                 return of(call.headers(),
-                        objects.stat(call.internal(), ObjectRef.current(call.bucket(), call.key())).attributes());
+                        objects.stat(call.systemContext(), ObjectRef.current(call.bucket(), call.key())).attributes());
             } catch (ObjectStoreException _) {
                 throw e;
             }
@@ -75,7 +75,7 @@ public final class RequestAttributes {
     }
 
     /** Returns whether the directive header is REPLACE rather than COPY. */
-    public static boolean replaces(Headers headers, String directive) throws S3Exception {
+    public static boolean isReplaceDirective(Headers headers, String directive) throws S3Exception {
         return switch (headers.single(directive).orElse("COPY")) {
             case "COPY" -> false;
             case "REPLACE" -> true;
@@ -157,7 +157,7 @@ public final class RequestAttributes {
             String value = entry.getValue();
             // Only the canonical encoding counts as decoded, so padding cannot evade the limit.
             bytes += entry.getKey().length()
-                    + EncodedWords.decode(value).filter(text -> ObjectHeaders.mailSafe(text).equals(value))
+                    + EncodedWords.decode(value).filter(text -> ObjectHeaders.encodeRfc2047(text).equals(value))
                             .orElse(value).getBytes(StandardCharsets.UTF_8).length;
         }
         return bytes;

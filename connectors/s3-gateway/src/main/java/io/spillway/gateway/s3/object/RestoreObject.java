@@ -20,12 +20,12 @@ import io.spillway.gateway.s3.xml.XmlInput;
 public final class RestoreObject {
     private static final int MAX_BODY = 16 << 10;
     /** S3 has no limit, but the operator pays for each day. A client can repeat the request to extend it. */
-    private static final int MOST_DAYS = 30;
-    private static final String DEEPEST = "DEEP_ARCHIVE";
+    private static final int MAX_DAYS = 30;
+    private static final String DEEP_ARCHIVE = "DEEP_ARCHIVE";
 
     private final ObjectStore store;
 
-    private record Wanted(int days, Speed speed) {}
+    private record RestoreParameters(int days, Speed speed) {}
 
     public RestoreObject(ObjectStore store) {
         this.store = store;
@@ -33,10 +33,10 @@ public final class RestoreObject {
 
     /** Responds with 202 while the restore is in progress, and 200 if the object is already readable. */
     public S3Response handle(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        Wanted wanted = parse(call.body().readSmall(MAX_BODY, call.heap()));
+        RestoreParameters wanted = parse(call.body().readSmall(MAX_BODY, call.heap()));
         ObjectRef ref = call.object();
         if (wanted.speed() == Speed.EXPEDITED
-                && store.stat(call.context(), ref).storageClass().equals(DEEPEST)) {
+                && store.stat(call.context(), ref).storageClass().equals(DEEP_ARCHIVE)) {
             throw S3Exception.invalidArgument("Tier", "Expedited",
                     "Retrieval option is not supported by this storage class");
         }
@@ -47,13 +47,13 @@ public final class RestoreObject {
     /** The value of {@code x-amz-restore}. */
     static String header(Restoration restoration) {
         return switch (restoration) {
-            case Restoration.UnderWay _ -> "ongoing-request=\"true\"";
+            case Restoration.InProgress _ -> "ongoing-request=\"true\"";
             case Restoration.Done(var end) ->
                 "ongoing-request=\"false\", expiry-date=\"" + HttpDates.header(end) + "\"";
         };
     }
 
-    private static Wanted parse(byte[] document) throws S3Exception {
+    private static RestoreParameters parse(byte[] document) throws S3Exception {
         Optional<Integer> days = Optional.empty();
         Speed speed = Speed.STANDARD;
         XmlInput xml = XmlInput.open(document, "RestoreRequest");
@@ -73,13 +73,13 @@ public final class RestoreObject {
                 case String other -> throw S3Exception.notImplemented("The element " + other + " of RestoreRequest");
             }
         }
-        return new Wanted(days.orElseThrow(() -> XmlInput.malformed("it needs Days")), speed);
+        return new RestoreParameters(days.orElseThrow(() -> XmlInput.malformed("it needs Days")), speed);
     }
 
     private static int days(String text) throws S3Exception {
         int days = text.matches("[0-9]{1,6}") ? Integer.parseInt(text) : 0;
-        if (days < 1 || days > MOST_DAYS) {
-            throw S3Exception.invalidArgument("Days", text, "Days must be 1 to " + MOST_DAYS);
+        if (days < 1 || days > MAX_DAYS) {
+            throw S3Exception.invalidArgument("Days", text, "Days must be 1 to " + MAX_DAYS);
         }
         return days;
     }

@@ -24,7 +24,7 @@ public final class UpdateMetadata {
 
     public S3Response handle(S3Call call) throws S3Exception, ObjectStoreException {
         Map<String, String> given = RequestAttributes.metadata(call.headers());
-        boolean replaces = RequestAttributes.replaces(call.headers(), RequestAttributes.METADATA_DIRECTIVE);
+        boolean replaces = RequestAttributes.isReplaceDirective(call.headers(), RequestAttributes.METADATA_DIRECTIVE);
         List<String> removed = call.headers().get("x-spillway-remove-meta").stream()
                 .flatMap(names -> Stream.of(names.toLowerCase(Locale.ROOT).split(","))).map(String::strip).toList();
         ObjectStat updated = store.updateAttributes(call.context(), call.bucket(), call.key(), current -> {

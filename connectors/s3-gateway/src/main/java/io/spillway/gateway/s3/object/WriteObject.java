@@ -34,19 +34,19 @@ public final class WriteObject {
     public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         ClientBody body = call.operation() == S3Operation.POST_OBJECT ? call.body().inForm() : call.body();
         Optional<String> named = call.header("x-amz-checksum-algorithm");
-        Set<ChecksumAlgorithm> kept = body.announced().isEmpty() && named.isPresent()
+        Set<ChecksumAlgorithm> kept = body.announcedAlgorithm().isEmpty() && named.isPresent()
                 ? Set.of(ChecksumNames.parse("x-amz-checksum-algorithm", named.get()))
-                : body.announced().map(Set::of).orElse(Set.of());
+                : body.announcedAlgorithm().map(Set::of).orElse(Set.of());
         PutRequest request = new PutRequest(call.bucket(), call.key(), RequestAttributes.of(call, objects),
                 TagRules.ofNewObject(call.headers()), kept,
                 RequestAttributes.storagePolicy(call.headers()), RequestAttributes.condition(call.headers()),
                 LockRules.ofNewObject(call.headers()));
         Optional<String> storageClass = classes.of(call);
-        ObjectStat stat = objects.put(EncryptionHeaders.ofWrite(call), request, body);
-        classes.honour(call, stat, storageClass);
+        ObjectStat stat = objects.put(EncryptionHeaders.writeContext(call), request, body);
+        classes.queueMove(call, stat, storageClass);
         S3Response response = S3Response.of(200, ObjectHeaders.checksums(stat.checksums(), 0));
         response = EncryptionHeaders.describe(call, stat, response);
-        return ObjectHeaders.written(response.with("etag", ObjectHeaders.quoted(stat.etag())), stat);
+        return ObjectHeaders.withWriteHeaders(response.with("etag", ObjectHeaders.quoted(stat.etag())), stat);
     }
 
     /** Deleting a missing object succeeds. */

@@ -30,7 +30,7 @@ public final class BucketDocument {
     }
 
     /** Finds the document among a bucket's settings. */
-    public Optional<XmlElement> in(Map<String, String> documents) {
+    public Optional<XmlElement> findIn(Map<String, String> documents) {
         return Optional.ofNullable(documents.get(kind)).map(this::parse);
     }
 
@@ -51,7 +51,7 @@ public final class BucketDocument {
     }
 
     /** Parses the request's body.  */
-    public XmlElement receive(S3Call call) throws S3Exception, IOException {
+    public XmlElement parseRequestBody(S3Call call) throws S3Exception, IOException {
         return schema.parse(call.body().readSmall(ContainerDocuments.MAX_DOCUMENT_BYTES, call.heap()));
     }
 

@@ -57,11 +57,11 @@ public record S3Call(S3Operation operation, VerifiedRequest request, RequestCont
 
     /** The ACL in force for an object of the bucket, with its owner. */
     public Acl aclOf(ObjectStat object) throws ObjectStoreException {
-        return configuration().access().effective(object.attributes().system(Acl.NAME), owner());
+        return configuration().access().effectiveAcl(object.attributes().system(Acl.NAME), owner());
     }
 
     /** Returns a system context for follow-up reads, once the store has authorised the request. */
-    public RequestContext internal() {
+    public RequestContext systemContext() {
         return new RequestContext(new RequestContext.Principal.SystemPrincipal("s3"), context.requestId(),
                 context.deadline());
     }
@@ -88,7 +88,7 @@ public record S3Call(S3Operation operation, VerifiedRequest request, RequestCont
     }
 
     public NamespaceName namespace() {
-        return path.inBucket().map(ContainerName::namespace).orElseGet(() -> account().namespace());
+        return path.bucketName().map(ContainerName::namespace).orElseGet(() -> account().namespace());
     }
 
     public ClientBody body() throws S3Exception {
@@ -98,7 +98,7 @@ public record S3Call(S3Operation operation, VerifiedRequest request, RequestCont
     /** Returns the body of an operation for which S3 requires a checksum. */
     public ClientBody checkedBody() throws S3Exception {
         ClientBody body = body();
-        if (!body.isChecked()) {
+        if (!body.hasChecksum()) {
             throw S3Exception.invalidRequest(
                     "Missing required header for this request: Content-MD5 OR x-amz-checksum-*");
         }
@@ -106,23 +106,23 @@ public record S3Call(S3Operation operation, VerifiedRequest request, RequestCont
     }
 
     /** Returns the body of a request whose {@code x-amz-checksum-} headers describe the object, not the body. */
-    public ClientBody bodyAboutAnObject() throws S3Exception {
+    public ClientBody bodyIgnoringChecksums() throws S3Exception {
         return ClientBody.openUnchecked(request, raw);
     }
 
     /** The bucket of a call that was routed to a bucket's or an object's operation. */
     public ContainerName bucket() {
-        return path.inBucket().orElseThrow(() -> new IllegalStateException("this operation has no bucket"));
+        return path.bucketName().orElseThrow(() -> new IllegalStateException("this operation has no bucket"));
     }
 
     /** The object that the call is about, or the version of it that the query names. */
     public ObjectRef object() throws S3Exception {
         ObjectRef current = ObjectRef.current(bucket(), key());
         Optional<String> version = query().get("versionId");
-        return version.isPresent() ? current.at(ResourcePath.version(version.get())) : current;
+        return version.isPresent() ? current.atVersion(ResourcePath.version(version.get())) : current;
     }
 
     public ObjectKey key() {
-        return path.ofKey().orElseThrow(() -> new IllegalStateException("this operation has no key"));
+        return path.objectKey().orElseThrow(() -> new IllegalStateException("this operation has no key"));
     }
 }

@@ -20,19 +20,19 @@ public enum S3Operation {
     LIST_BUCKETS("GET", Level.SERVICE, "", "prefix max-buckets continuation-token bucket-region", ""), //
 
     GET_BUCKET_POLICY("GET", Level.BUCKET, "policy", "", ""), //
-    PUT_BUCKET_POLICY("PUT", Level.BUCKET, "policy", "", Parts.BODY + "x-amz-confirm-remove-self-bucket-access"), //
+    PUT_BUCKET_POLICY("PUT", Level.BUCKET, "policy", "", ParameterGroups.BODY + "x-amz-confirm-remove-self-bucket-access"), //
     DELETE_BUCKET_POLICY("DELETE", Level.BUCKET, "policy", "", ""), //
     GET_PUBLIC_ACCESS_BLOCK("GET", Level.BUCKET, "publicAccessBlock", "", ""), //
-    PUT_PUBLIC_ACCESS_BLOCK("PUT", Level.BUCKET, "publicAccessBlock", "", Parts.BODY), //
+    PUT_PUBLIC_ACCESS_BLOCK("PUT", Level.BUCKET, "publicAccessBlock", "", ParameterGroups.BODY), //
     DELETE_PUBLIC_ACCESS_BLOCK("DELETE", Level.BUCKET, "publicAccessBlock", "", ""), //
     GET_BUCKET_OWNERSHIP_CONTROLS("GET", Level.BUCKET, "ownershipControls", "", ""), //
-    PUT_BUCKET_OWNERSHIP_CONTROLS("PUT", Level.BUCKET, "ownershipControls", "", Parts.BODY), //
+    PUT_BUCKET_OWNERSHIP_CONTROLS("PUT", Level.BUCKET, "ownershipControls", "", ParameterGroups.BODY), //
     DELETE_BUCKET_OWNERSHIP_CONTROLS("DELETE", Level.BUCKET, "ownershipControls", "", ""), //
     GET_BUCKET_POLICY_STATUS("GET", Level.BUCKET, "policyStatus", "", ""), //
     GET_BUCKET_ACL("GET", Level.BUCKET, "acl", "", ""), //
-    PUT_BUCKET_ACL("PUT", Level.BUCKET, "acl", "", Parts.BODY + Parts.ACL), //
+    PUT_BUCKET_ACL("PUT", Level.BUCKET, "acl", "", ParameterGroups.BODY + ParameterGroups.ACL), //
     GET_OBJECT_ACL("GET", Level.KEY, "acl", "versionId", ""), //
-    PUT_OBJECT_ACL("PUT", Level.KEY, "acl", "versionId", Parts.BODY + Parts.ACL), //
+    PUT_OBJECT_ACL("PUT", Level.KEY, "acl", "versionId", ParameterGroups.BODY + ParameterGroups.ACL), //
     GET_BUCKET_LOCATION("GET", Level.BUCKET, "location", "", ""), //
     GET_BUCKET_CAPACITY("GET", Level.BUCKET, "capacity", "", ""), //
     GET_BUCKET_VERSIONING("GET", Level.BUCKET, "versioning", "", ""), //
@@ -47,12 +47,12 @@ public enum S3Operation {
     GET_BUCKET_INVENTORY_CONFIGURATION("GET", Level.BUCKET, "inventory id", "", ""), //
     GET_BUCKET_LOGGING("GET", Level.BUCKET, "logging", "", ""), //
     GET_BUCKET_REQUEST_PAYMENT("GET", Level.BUCKET, "requestPayment", "", ""), //
-    PUT_BUCKET_CORS("PUT", Level.BUCKET, "cors", "", Parts.BODY), //
-    PUT_BUCKET_WEBSITE("PUT", Level.BUCKET, "website", "", Parts.BODY), //
-    PUT_BUCKET_REPLICATION("PUT", Level.BUCKET, "replication", "", Parts.BODY), //
-    PUT_BUCKET_INVENTORY_CONFIGURATION("PUT", Level.BUCKET, "inventory id", "", Parts.BODY), //
-    PUT_BUCKET_LOGGING("PUT", Level.BUCKET, "logging", "", Parts.BODY), //
-    PUT_BUCKET_REQUEST_PAYMENT("PUT", Level.BUCKET, "requestPayment", "", Parts.BODY), //
+    PUT_BUCKET_CORS("PUT", Level.BUCKET, "cors", "", ParameterGroups.BODY), //
+    PUT_BUCKET_WEBSITE("PUT", Level.BUCKET, "website", "", ParameterGroups.BODY), //
+    PUT_BUCKET_REPLICATION("PUT", Level.BUCKET, "replication", "", ParameterGroups.BODY), //
+    PUT_BUCKET_INVENTORY_CONFIGURATION("PUT", Level.BUCKET, "inventory id", "", ParameterGroups.BODY), //
+    PUT_BUCKET_LOGGING("PUT", Level.BUCKET, "logging", "", ParameterGroups.BODY), //
+    PUT_BUCKET_REQUEST_PAYMENT("PUT", Level.BUCKET, "requestPayment", "", ParameterGroups.BODY), //
     DELETE_BUCKET_CORS("DELETE", Level.BUCKET, "cors", "", ""), //
     DELETE_BUCKET_WEBSITE("DELETE", Level.BUCKET, "website", "", ""), //
     DELETE_BUCKET_REPLICATION("DELETE", Level.BUCKET, "replication", "", ""), //
@@ -62,60 +62,60 @@ public enum S3Operation {
     GET_BUCKET_ANALYTICS_CONFIGURATION("GET", Level.BUCKET, "analytics", "id", ""), //
     GET_BUCKET_METRICS_CONFIGURATION("GET", Level.BUCKET, "metrics", "id", ""), //
     GET_BUCKET_INTELLIGENT_TIERING_CONFIGURATION("GET", Level.BUCKET, "intelligent-tiering", "id", ""), //
-    LIST_MULTIPART_UPLOADS("GET", Level.BUCKET, "uploads", Parts.LIST_UPLOADS, ""), //
+    LIST_MULTIPART_UPLOADS("GET", Level.BUCKET, "uploads", ParameterGroups.LIST_UPLOADS, ""), //
     LIST_OBJECT_VERSIONS("GET", Level.BUCKET, "versions",
-            Parts.LIST + "key-marker version-id-marker " + Parts.MINIO_LIST, Parts.LISTED), //
+            ParameterGroups.LIST + "key-marker version-id-marker " + ParameterGroups.MINIO_LIST, ParameterGroups.LIST_HEADERS), //
     LIST_OBJECTS_V2("GET", Level.BUCKET, "list-type",
-            Parts.LIST + "continuation-token start-after fetch-owner spillway-metadata " + Parts.MINIO_LIST,
-            Parts.LISTED), //
-    LIST_OBJECTS("GET", Level.BUCKET, "", Parts.LIST + "marker fetch-owner", Parts.LISTED), //
+            ParameterGroups.LIST + "continuation-token start-after fetch-owner spillway-metadata " + ParameterGroups.MINIO_LIST,
+            ParameterGroups.LIST_HEADERS), //
+    LIST_OBJECTS("GET", Level.BUCKET, "", ParameterGroups.LIST + "marker fetch-owner", ParameterGroups.LIST_HEADERS), //
     HEAD_BUCKET("HEAD", Level.BUCKET, "", "", ""), //
-    PUT_BUCKET_VERSIONING("PUT", Level.BUCKET, "versioning", "", Parts.BODY), //
+    PUT_BUCKET_VERSIONING("PUT", Level.BUCKET, "versioning", "", ParameterGroups.BODY), //
     PUT_OBJECT_LOCK_CONFIGURATION("PUT", Level.BUCKET, "object-lock", "",
-            Parts.BODY + "x-amz-bucket-object-lock-token"), //
+            ParameterGroups.BODY + "x-amz-bucket-object-lock-token"), //
     PUT_BUCKET_NOTIFICATION_CONFIGURATION("PUT", Level.BUCKET, "notification", "",
-            Parts.BODY + "x-amz-skip-destination-validation"), //
-    PUT_BUCKET_ENCRYPTION("PUT", Level.BUCKET, "encryption", "", Parts.BODY), //
-    PUT_BUCKET_TAGGING("PUT", Level.BUCKET, "tagging", "", Parts.BODY), //
-    PUT_BUCKET_LIFECYCLE_CONFIGURATION("PUT", Level.BUCKET, "lifecycle", "", Parts.BODY
+            ParameterGroups.BODY + "x-amz-skip-destination-validation"), //
+    PUT_BUCKET_ENCRYPTION("PUT", Level.BUCKET, "encryption", "", ParameterGroups.BODY), //
+    PUT_BUCKET_TAGGING("PUT", Level.BUCKET, "tagging", "", ParameterGroups.BODY), //
+    PUT_BUCKET_LIFECYCLE_CONFIGURATION("PUT", Level.BUCKET, "lifecycle", "", ParameterGroups.BODY
             + "x-amz-transition-default-minimum-object-size"), //
-    CREATE_BUCKET("PUT", Level.BUCKET, "", "", Parts.BODY + Parts.NEW_BUCKET), //
+    CREATE_BUCKET("PUT", Level.BUCKET, "", "", ParameterGroups.BODY + ParameterGroups.NEW_BUCKET), //
     DELETE_BUCKET_TAGGING("DELETE", Level.BUCKET, "tagging", "", ""), //
     DELETE_BUCKET_ENCRYPTION("DELETE", Level.BUCKET, "encryption", "", ""), //
     DELETE_BUCKET_LIFECYCLE("DELETE", Level.BUCKET, "lifecycle", "", ""), //
     DELETE_BUCKET("DELETE", Level.BUCKET, "", "", ""), //
-    DELETE_OBJECTS("POST", Level.BUCKET, "delete", "", Parts.BODY + Parts.BYPASS), //
+    DELETE_OBJECTS("POST", Level.BUCKET, "delete", "", ParameterGroups.BODY + ParameterGroups.BYPASS), //
 
-    POST_OBJECT("POST", Level.BUCKET, "", "", Parts.BODY), //
+    POST_OBJECT("POST", Level.BUCKET, "", "", ParameterGroups.BODY), //
     PREFLIGHT("OPTIONS", Level.UNROUTED, "", "", ""), //
     WEBSITE("GET", Level.UNROUTED, "", "", ""), //
-    LIST_PARTS("GET", Level.KEY, "uploadId", "max-parts part-number-marker encoding-type", Parts.SSE_C), //
+    LIST_PARTS("GET", Level.KEY, "uploadId", "max-parts part-number-marker encoding-type", ParameterGroups.SSE_C), //
     GET_OBJECT_RETENTION("GET", Level.KEY, "retention", "versionId", ""), //
     GET_OBJECT_LEGAL_HOLD("GET", Level.KEY, "legal-hold", "versionId", ""), //
     GET_OBJECT_TAGGING("GET", Level.KEY, "tagging", "versionId", ""), //
-    GET_OBJECT_ATTRIBUTES("GET", Level.KEY, "attributes", "versionId", Parts.DESCRIBE), //
-    GET_OBJECT("GET", Level.KEY, "", Parts.OVERRIDES + "partNumber versionId", Parts.READ), //
-    HEAD_OBJECT("HEAD", Level.KEY, "", Parts.OVERRIDES + "partNumber versionId", Parts.READ), //
-    PUT_OBJECT_RETENTION("PUT", Level.KEY, "retention", "versionId", Parts.BODY + Parts.BYPASS), //
-    PUT_OBJECT_LEGAL_HOLD("PUT", Level.KEY, "legal-hold", "versionId", Parts.BODY), //
-    PUT_OBJECT_TAGGING("PUT", Level.KEY, "tagging", "versionId", Parts.BODY), //
-    RENAME_OBJECT("PUT", Level.KEY, "renameObject", "", Parts.RENAME + Parts.WRITE_CONDITIONS), //
+    GET_OBJECT_ATTRIBUTES("GET", Level.KEY, "attributes", "versionId", ParameterGroups.DESCRIBE), //
+    GET_OBJECT("GET", Level.KEY, "", ParameterGroups.OVERRIDES + "partNumber versionId", ParameterGroups.READ), //
+    HEAD_OBJECT("HEAD", Level.KEY, "", ParameterGroups.OVERRIDES + "partNumber versionId", ParameterGroups.READ), //
+    PUT_OBJECT_RETENTION("PUT", Level.KEY, "retention", "versionId", ParameterGroups.BODY + ParameterGroups.BYPASS), //
+    PUT_OBJECT_LEGAL_HOLD("PUT", Level.KEY, "legal-hold", "versionId", ParameterGroups.BODY), //
+    PUT_OBJECT_TAGGING("PUT", Level.KEY, "tagging", "versionId", ParameterGroups.BODY), //
+    RENAME_OBJECT("PUT", Level.KEY, "renameObject", "", ParameterGroups.RENAME + ParameterGroups.WRITE_CONDITIONS), //
     RENAME_PREFIX("PUT", Level.KEY, "renamePrefix", "", "x-amz-rename-source if-none-match"), //
     UPDATE_METADATA("PUT", Level.KEY, "updateMetadata", "",
             "x-amz-meta- x-amz-metadata-directive x-spillway-remove-meta if-match"), //
-    UPLOAD_PART_COPY("PUT", Level.KEY, Parts.COPY_SOURCE + " uploadId partNumber", "",
-            Parts.PART_COPY + Parts.REPEATED + Parts.NEW_UPLOAD), //
-    UPLOAD_PART("PUT", Level.KEY, "uploadId partNumber", "", Parts.BODY + Parts.REPEATED + Parts.NEW_UPLOAD), //
-    COPY_OBJECT("PUT", Level.KEY, Parts.COPY_SOURCE, "",
-            Parts.COPY + Parts.ATTRIBUTES + Parts.WRITE_CONDITIONS + " x-spillway-delete-source"), //
-    PUT_OBJECT("PUT", Level.KEY, "", "", Parts.BODY + Parts.ATTRIBUTES + Parts.WRITE_CONDITIONS + Parts.NEW_UPLOAD), //
-    RESTORE_OBJECT("POST", Level.KEY, "restore", "versionId", Parts.BODY), //
-    CREATE_MULTIPART_UPLOAD("POST", Level.KEY, "uploads", "", Parts.ATTRIBUTES + Parts.NEW_UPLOAD), //
+    UPLOAD_PART_COPY("PUT", Level.KEY, ParameterGroups.COPY_SOURCE + " uploadId partNumber", "",
+            ParameterGroups.PART_COPY + ParameterGroups.REPEATED_UPLOAD_HEADERS + ParameterGroups.NEW_UPLOAD), //
+    UPLOAD_PART("PUT", Level.KEY, "uploadId partNumber", "", ParameterGroups.BODY + ParameterGroups.REPEATED_UPLOAD_HEADERS + ParameterGroups.NEW_UPLOAD), //
+    COPY_OBJECT("PUT", Level.KEY, ParameterGroups.COPY_SOURCE, "",
+            ParameterGroups.COPY + ParameterGroups.ATTRIBUTES + ParameterGroups.WRITE_CONDITIONS + " x-spillway-delete-source"), //
+    PUT_OBJECT("PUT", Level.KEY, "", "", ParameterGroups.BODY + ParameterGroups.ATTRIBUTES + ParameterGroups.WRITE_CONDITIONS + ParameterGroups.NEW_UPLOAD), //
+    RESTORE_OBJECT("POST", Level.KEY, "restore", "versionId", ParameterGroups.BODY), //
+    CREATE_MULTIPART_UPLOAD("POST", Level.KEY, "uploads", "", ParameterGroups.ATTRIBUTES + ParameterGroups.NEW_UPLOAD), //
     COMPLETE_MULTIPART_UPLOAD("POST", Level.KEY, "uploadId", "",
-            Parts.BODY + Parts.WRITE_CONDITIONS + Parts.CLAIM + Parts.REPEATED + Parts.NEW_UPLOAD), //
+            ParameterGroups.BODY + ParameterGroups.WRITE_CONDITIONS + ParameterGroups.COMPLETION_HEADERS + ParameterGroups.REPEATED_UPLOAD_HEADERS + ParameterGroups.NEW_UPLOAD), //
     ABORT_MULTIPART_UPLOAD("DELETE", Level.KEY, "uploadId", "", ""), //
     DELETE_OBJECT_TAGGING("DELETE", Level.KEY, "tagging", "versionId", ""), //
-    DELETE_OBJECT("DELETE", Level.KEY, "", "versionId", "if-match " + Parts.BYPASS);
+    DELETE_OBJECT("DELETE", Level.KEY, "", "versionId", "if-match " + ParameterGroups.BYPASS);
 
     /** Classifies the resource that a request path names. */
     private enum Level {
@@ -125,13 +125,13 @@ public enum S3Operation {
     }
 
     /** Groups of query parameters and headers that operations take, each name followed by a space. */
-    private static final class Parts {
+    private static final class ParameterGroups {
         /**
          * Accepted on every operation, because clients send them by default. {@code x-id}, {@code x-amz-te} and
          * {@code x-amz-api-version} have no effect. A checksum is verified on every request, even with an empty body.
          * The others belong to the signature or describe the client.
          */
-        static final Set<String> ALWAYS = names("x-id X-Amz-Algorithm X-Amz-Credential X-Amz-Date X-Amz-Expires"
+        static final Set<String> COMMON = names("x-id X-Amz-Algorithm X-Amz-Credential X-Amz-Date X-Amz-Expires"
                 + " X-Amz-SignedHeaders X-Amz-Signature X-Amz-Content-Sha256 X-Amz-Security-Token"
                 + " AWSAccessKeyId Signature Expires"
                 + " x-amz-date x-amz-content-sha256 x-amz-user-agent x-amz-security-token x-amz-te x-amz-api-version"
@@ -140,13 +140,13 @@ public enum S3Operation {
                 + " x-amz-checksum-xxhash64 x-amz-checksum-xxhash3 x-amz-checksum-xxhash128"
                 + " x-amz-checksum-mode x-amz-request-payer x-amz-expected-bucket-owner");
         /** Maps the parameter of each unsupported operation to the suffix of its name. */
-        static final Map<String, String> MISSING = Map.ofEntries(Map.entry("accelerate", "AccelerateConfiguration"),
+        static final Map<String, String> UNSUPPORTED = Map.ofEntries(Map.entry("accelerate", "AccelerateConfiguration"),
                 Map.entry("analytics", "AnalyticsConfiguration"),
 
                 Map.entry("intelligent-tiering", "IntelligentTieringConfiguration"),
                 Map.entry("metrics", "MetricsConfiguration"), Map.entry("torrent", "Torrent"));
         /** Prefixes of S3's headers that no operation here takes, and of the families that Amazon keeps extending. */
-        static final Set<String> FAMILIES = names(
+        static final Set<String> RESERVED_PREFIXES = names(
                 "x-amz-bucket- x-amz-checksum- x-amz-copy-source x-amz-create-session-"
                         + " x-amz-grant- x-amz-if- x-amz-mfa x-amz-object- x-amz-rename- x-amz-server-side-encryption x-amz-write-");
         static final String LIST = "prefix delimiter max-keys encoding-type ";
@@ -154,11 +154,11 @@ public enum S3Operation {
                 + " x-amz-server-side-encryption-customer-key-md5 ";
         static final String SSE = SSE_C + "x-amz-server-side-encryption x-amz-server-side-encryption-aws-kms-key-id"
                 + " x-amz-server-side-encryption-context x-amz-server-side-encryption-bucket-key-enabled ";
-        static final String LISTED = "x-amz-optional-object-attributes ";
+        static final String LIST_HEADERS = "x-amz-optional-object-attributes ";
         /** MinIO's clients request metadata in listings, and cope when it is ignored, as S3 does. */
         static final String MINIO_LIST = "metadata ";
         /** Upload attributes that some clients repeat on parts and completion, where S3 ignores them. */
-        static final String REPEATED = SSE + "x-amz-meta- x-amz-acl x-amz-storage-class x-amz-tagging ";
+        static final String REPEATED_UPLOAD_HEADERS = SSE + "x-amz-meta- x-amz-acl x-amz-storage-class x-amz-tagging ";
         static final String LIST_UPLOADS = "prefix delimiter encoding-type key-marker upload-id-marker max-uploads ";
         static final String OVERRIDES = "response-content-type response-content-language response-expires"
                 + " response-cache-control response-content-disposition response-content-encoding ";
@@ -177,7 +177,7 @@ public enum S3Operation {
         static final String NEW_UPLOAD = "x-amz-checksum-algorithm x-amz-checksum-type x-amz-metadata-directive"
                 + " x-amz-tagging-directive x-amz-object-annotation-directive ";
         /** The headers that declare a completed upload's checksum type and size. */
-        static final String CLAIM = "x-amz-checksum-type x-amz-mp-object-size ";
+        static final String COMPLETION_HEADERS = "x-amz-checksum-type x-amz-mp-object-size ";
         static final String WRITE_CONDITIONS = "if-match if-none-match ";
         static final String READ = SSE + "if-match if-none-match if-modified-since if-unmodified-since if-range range ";
         static final String DESCRIBE = SSE + "x-amz-object-attributes x-amz-max-parts x-amz-part-number-marker ";
@@ -215,9 +215,9 @@ public enum S3Operation {
     S3Operation(String method, Level level, String required, String query, String headers) {
         this.method = method;
         this.level = level;
-        this.required = Parts.names(required);
-        this.query = Parts.names(query);
-        this.headers = Parts.names(headers);
+        this.required = ParameterGroups.names(required);
+        this.query = ParameterGroups.names(query);
+        this.headers = ParameterGroups.names(headers);
         this.title = Arrays.stream(name().split("_", -1))
                 .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT)).collect(Collectors.joining());
     }
@@ -244,22 +244,22 @@ public enum S3Operation {
     }
 
     /** Rejects a request with parameters or headers that the operation does not support. */
-    public void requireUnderstood(RequestHead head, boolean anonymous) throws S3Exception {
+    public void requireSupportedParameters(RequestHead head, boolean anonymous) throws S3Exception {
         // Links to public objects carry cache busters and tracking parameters, and a form's redirect adds its own.
         boolean link = anonymous && (this == GET_OBJECT || this == HEAD_OBJECT || this == LIST_OBJECTS);
         for (String name : head.query().names()) {
-            if (!required.contains(name) && !query.contains(name) && !Parts.ALWAYS.contains(name)
-                    && !isForTheLog(name)) {
-                if (Parts.MISSING.containsKey(name) && level != Level.SERVICE) {
-                    throw S3Exception.notImplemented(missing(name)).detail("ArgumentName", name);
+            if (!required.contains(name) && !query.contains(name) && !ParameterGroups.COMMON.contains(name)
+                    && !isLogOnlyParameter(name)) {
+                if (ParameterGroups.UNSUPPORTED.containsKey(name) && level != Level.SERVICE) {
+                    throw S3Exception.notImplemented(unsupportedOperationName(name)).detail("ArgumentName", name);
                 }
-                if (!link || asks(name.toLowerCase(Locale.ROOT))) {
+                if (!link || affectsBehaviour(name.toLowerCase(Locale.ROOT))) {
                     throw unexpected(name).detail("ArgumentName", name);
                 }
             }
         }
         for (String name : head.headers().names()) {
-            if (asks(name) && !takesHeader(name) && !isUndefined(name)) {
+            if (affectsBehaviour(name) && !acceptsHeader(name) && !isUndefined(name)) {
                 throw S3Exception.notImplemented("The header " + name + " of " + this).detail("Header", name);
             }
         }
@@ -278,15 +278,15 @@ public enum S3Operation {
     }
 
     /** S3 ignores query parameters that begin with {@code x-}, so that clients can mark requests for the access log. */
-    private static boolean isForTheLog(String parameter) {
-        return parameter.startsWith("x-") && !asks(parameter.toLowerCase(Locale.ROOT));
+    private static boolean isLogOnlyParameter(String parameter) {
+        return parameter.startsWith("x-") && !affectsBehaviour(parameter.toLowerCase(Locale.ROOT));
     }
 
     /** Returns S3's name for an unsupported operation. */
-    private String missing(String parameter) {
+    private String unsupportedOperationName(String parameter) {
         String verb = method.charAt(0) + method.substring(1).toLowerCase(Locale.ROOT);
         String owner = level == Level.BUCKET ? "Bucket" : "Object";
-        return verb + owner + Parts.MISSING.get(parameter);
+        return verb + owner + ParameterGroups.UNSUPPORTED.get(parameter);
     }
 
     /** The query parameters, or the header, that select it. */
@@ -309,7 +309,7 @@ public enum S3Operation {
     }
 
     /** Returns whether the operation may process gigabytes before it can respond. */
-    public boolean takesLong() {
+    public boolean isLongRunning() {
         return this == COPY_OBJECT || this == UPLOAD_PART_COPY || this == COMPLETE_MULTIPART_UPLOAD;
     }
 
@@ -321,26 +321,26 @@ public enum S3Operation {
 
     private boolean hasRequired(RequestHead head) {
         for (String part : required) {
-            if (!(part.equals(Parts.COPY_SOURCE) ? head.headers().has(part) : head.query().has(part))) {
+            if (!(part.equals(ParameterGroups.COPY_SOURCE) ? head.headers().has(part) : head.query().has(part))) {
                 return false;
             }
         }
         return true;
     }
 
-    private static boolean asks(String header) {
+    private static boolean affectsBehaviour(String header) {
         return header.startsWith("x-amz-") || header.startsWith("x-spillway-") || header.startsWith("if-")
                 || header.equals("range");
     }
 
     /** Proxies and tools add headers that mean nothing to S3. One that does must not be dropped silently. */
     private static boolean isUndefined(String header) {
-        return header.startsWith("x-amz-") && Parts.FAMILIES.stream().noneMatch(header::startsWith)
-                && Arrays.stream(values()).noneMatch(operation -> operation.takesHeader(header));
+        return header.startsWith("x-amz-") && ParameterGroups.RESERVED_PREFIXES.stream().noneMatch(header::startsWith)
+                && Arrays.stream(values()).noneMatch(operation -> operation.acceptsHeader(header));
     }
 
-    private boolean takesHeader(String name) {
-        return required.contains(name) || headers.contains(name) || Parts.ALWAYS.contains(name)
+    private boolean acceptsHeader(String name) {
+        return required.contains(name) || headers.contains(name) || ParameterGroups.COMMON.contains(name)
                 || headers.stream().anyMatch(prefix -> prefix.endsWith("-") && name.startsWith(prefix));
     }
 }

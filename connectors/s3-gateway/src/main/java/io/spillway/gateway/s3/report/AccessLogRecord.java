@@ -30,7 +30,7 @@ final class AccessLogRecord {
         String query = SECRET.matcher(head.query().canonical("")).replaceAll("$1=XXXX");
         Optional<String> requester = request.caller().map(Principal.AccountPrincipal::accessKeyId);
         boolean header = head.headers().has("authorization");
-        return String.join(" ", owner.value(), request.bucket().orElseThrow().local(), TIME.format(received),
+        return String.join(" ", owner.value(), request.bucket().orElseThrow().localName(), TIME.format(received),
                 request.client().getAddress().getHostAddress(), requester.orElse(NONE), request.id(),
                 operation(request.operation().orElseThrow(), head.method()),
                 request.key().map(key -> PercentCoding.encodeKey(key.value())).orElse(NONE),

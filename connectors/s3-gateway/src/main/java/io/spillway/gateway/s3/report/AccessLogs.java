@@ -68,7 +68,7 @@ public final class AccessLogs implements RequestObserver {
     }
 
     @Override
-    public void ended(Request request) {
+    public void onRequestFinished(Request request) {
         if (request.bucket().isEmpty()) {
             return;
         }
@@ -84,17 +84,17 @@ public final class AccessLogs implements RequestObserver {
 
     /** Delivers the batches that are large or old enough. */
     public void deliverDue() {
-        take(clock.instant().minus(MAX_AGE)).forEach(this::deliver);
+        removeDueBatches(clock.instant().minus(MAX_AGE)).forEach(this::deliver);
     }
 
     public void deliverAll() {
-        take(Instant.MAX).forEach(this::deliver);
+        removeDueBatches(Instant.MAX).forEach(this::deliver);
     }
 
     private Optional<Source> source(ContainerName bucket) {
         try {
             return buckets.find(bucket)
-                    .flatMap(found -> BucketLogging.DOCUMENT.in(found.documents())
+                    .flatMap(found -> BucketLogging.DOCUMENT.findIn(found.documents())
                             .flatMap(status -> status.find(BucketLogging.ENABLED))
                             .map(logging -> new Source(found.owner(), bucket, logging)));
         } catch (ObjectStoreException e) {
@@ -113,7 +113,7 @@ public final class AccessLogs implements RequestObserver {
                 .append(line);
     }
 
-    private synchronized List<Batch> take(Instant begunBefore) {
+    private synchronized List<Batch> removeDueBatches(Instant begunBefore) {
         List<Batch> due = batches.values().stream().filter(batch -> buffered > MAX_BUFFERED_BYTES / 2
                 || batch.lines.length() >= BATCH_BYTES || batch.begun.isBefore(begunBefore)).toList();
         for (Batch batch : due) {
@@ -138,10 +138,10 @@ public final class AccessLogs implements RequestObserver {
                             BucketLogging.grants(source.logging, source.owner), Optional.empty()),
                     key(batch.partition),
                     "text/plain", lines.getBytes(StandardCharsets.UTF_8));
-            alarms.delivered(report);
+            alarms.recordSuccess(report);
         } catch (S3Exception | ObjectStoreException | IOException e) {
             lines.lines().forEach(_ -> dropped.run());
-            alarms.failed(report, Acl.LOG_SERVICE, e);
+            alarms.recordFailure(report, Acl.LOG_SERVICE, e);
             LOG.warn("Dropped access logs of bucket {}: {}. Check that bucket {} is writable and that its policy"
                     + " allows s3:PutObject to the service {}", source.bucket, e.getMessage(), target, Acl.LOG_SERVICE);
         }
@@ -156,7 +156,7 @@ public final class AccessLogs implements RequestObserver {
         String folder = partitioned.isEmpty()
                 ? ""
                 : "%s/%s/%s/%s/".formatted(source.owner,
-                        delivery.namespaces().region(source.bucket.namespace(), region), source.bucket.local(),
+                        delivery.namespaces().region(source.bucket.namespace(), region), source.bucket.localName(),
                         time.substring(0, 10).replace('-', '/'));
         return source.logging.required("TargetPrefix") + folder + time
                 + HexFormat.of().withUpperCase().toHexDigits(UUID.randomUUID().getLeastSignificantBits());

@@ -65,7 +65,7 @@ public final class BucketInventory {
     }
 
     public S3Response put(S3Call received) throws S3Exception, ObjectStoreException, IOException {
-        XmlElement inventory = DOCUMENT.receive(received);
+        XmlElement inventory = DOCUMENT.parseRequestBody(received);
         S3Call call = received.with(keys -> inventory.find("OptionalFields")
                 .ifPresent(fields -> fields.texts("Field")
                         .forEach(field -> keys.add("s3:InventoryAccessibleOptionalFields", field))));
@@ -116,7 +116,7 @@ public final class BucketInventory {
         }
         Optional<String> keyId = kinds.getFirst().optional("KeyId");
         return Optional
-                .of(keyId.isEmpty() ? Encryption.S3 : EncryptionHeaders.managed("aws:kms", keyId.get(), "", false));
+                .of(keyId.isEmpty() ? Encryption.S3 : EncryptionHeaders.parseManagedEncryption("aws:kms", keyId.get(), "", false));
     }
 
     static ContainerName destinationBucket(XmlElement inventory) throws S3Exception {

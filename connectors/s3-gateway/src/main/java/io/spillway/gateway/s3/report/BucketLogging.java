@@ -48,7 +48,7 @@ public final class BucketLogging {
     }
 
     public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        XmlElement status = DOCUMENT.receive(call);
+        XmlElement status = DOCUMENT.parseRequestBody(call);
         if (status.children().isEmpty()) {
             DOCUMENT.delete(containers, call);
             return S3Response.of(200);
@@ -56,7 +56,7 @@ public final class BucketLogging {
         if (status.find(ENABLED, "TargetObjectKeyFormat").filter(format -> format.children().size() > 1).isPresent()) {
             throw XmlInput.malformed("TargetObjectKeyFormat holds either SimplePrefix or PartitionedPrefix");
         }
-        ContainerName target = ResourcePath.container(status.required(ENABLED, "TargetBucket")).in(call.namespace());
+        ContainerName target = ResourcePath.container(status.required(ENABLED, "TargetBucket")).inNamespace(call.namespace());
         AccountName owner = containers.configuration(call.bucket()).owner();
         try {
             if (!containers.configuration(target).owner().equals(owner)) {
@@ -85,6 +85,6 @@ public final class BucketLogging {
 
     private static S3Exception invalidTarget(ContainerName target, String message) {
         return new S3Exception(S3ErrorCode.INVALID_TARGET_BUCKET_FOR_LOGGING, message).detail("TargetBucket",
-                target.local());
+                target.localName());
     }
 }

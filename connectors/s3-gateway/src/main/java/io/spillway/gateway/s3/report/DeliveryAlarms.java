@@ -15,7 +15,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
  * so each broadcasts its results as lines of bucket, inventory ID and problem.
  */
 public final class DeliveryAlarms {
-    private static final int AT_ONCE = 50;
+    private static final int MAX_RESULTS_PER_MESSAGE = 50;
 
     private final BucketCatalog buckets;
     private final BiConsumer<String, String> raise;
@@ -37,11 +37,11 @@ public final class DeliveryAlarms {
         this.clear = clear;
     }
 
-    void delivered(Report report) {
+    void recordSuccess(Report report) {
         unsent.put(report, "");
     }
 
-    void failed(Report report, String service, Exception cause) {
+    void recordFailure(Report report, String service, Exception cause) {
         unsent.put(report, "The last delivery failed. Check that the destination is writable and that its policy allows"
                 + " s3:PutObject to the service " + service + ". Cause: "
                 + String.valueOf(cause.getMessage()).replaceAll("\\s", " "));
@@ -49,20 +49,20 @@ public final class DeliveryAlarms {
 
     /** Sends new results to {@link #receive} on every node, and ends the alarms of reports that were turned off. For one thread. */
     public void publish(Consumer<String> allNodes) {
-        List<String> lines = unsent.keySet().stream().limit(AT_ONCE).toList().stream()
+        List<String> lines = unsent.keySet().stream().limit(MAX_RESULTS_PER_MESSAGE).toList().stream()
                 .map(report -> report.bucket + "\t" + report.inventory + "\t" + unsent.remove(report)).toList();
         if (!lines.isEmpty()) {
             allNodes.accept(String.join("\n", lines));
         }
-        failing.stream().filter(report -> !isEnabled(report)).toList().forEach(report -> note(report, ""));
+        failing.stream().filter(report -> !isEnabled(report)).toList().forEach(report -> updateAlarm(report, ""));
     }
 
     public void receive(String results) {
         results.lines().map(line -> line.split("\t", 3))
-                .forEach(fields -> note(new Report(new ContainerName(fields[0]), fields[1]), fields[2]));
+                .forEach(fields -> updateAlarm(new Report(new ContainerName(fields[0]), fields[1]), fields[2]));
     }
 
-    private synchronized void note(Report report, String problem) {
+    private synchronized void updateAlarm(Report report, String problem) {
         if (!problem.isEmpty()) {
             failing.add(report);
             raise.accept(report.subject(), problem);
@@ -75,7 +75,7 @@ public final class DeliveryAlarms {
         try {
             return buckets.find(report.bucket).map(BucketCatalog.Settings::documents)
                     .filter(documents -> report.inventory.isEmpty()
-                            ? BucketLogging.DOCUMENT.in(documents).flatMap(status -> status.find(BucketLogging.ENABLED))
+                            ? BucketLogging.DOCUMENT.findIn(documents).flatMap(status -> status.find(BucketLogging.ENABLED))
                                     .isPresent()
                             : BucketInventory.all(documents).stream().anyMatch(
                                     one -> one.required("Id").equals(report.inventory)

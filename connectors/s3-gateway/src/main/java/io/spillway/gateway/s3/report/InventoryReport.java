@@ -70,12 +70,12 @@ final class InventoryReport {
         delivery = new ReportDelivery(store, clock);
         source = store.configuration(bucket);
         route = new ReportDelivery.Route(SERVICE, source.owner(), bucket,
-                BucketInventory.destinationBucket(inventory).in(bucket.namespace()), Optional.empty(),
+                BucketInventory.destinationBucket(inventory).inNamespace(bucket.namespace()), Optional.empty(),
                 BucketInventory.encryption(inventory));
         fields = InventoryField.of(inventory);
         allVersions = inventory.required("IncludedObjectVersions").equals("All");
         folder = BucketInventory.destination(inventory).optional("Prefix").filter(prefix -> !prefix.isEmpty())
-                .map(prefix -> prefix + "/").orElse("") + bucket.local() + "/" + inventory.required("Id") + "/";
+                .map(prefix -> prefix + "/").orElse("") + bucket.localName() + "/" + inventory.required("Id") + "/";
     }
 
     void write() throws S3Exception, ObjectStoreException, IOException {
@@ -106,7 +106,7 @@ final class InventoryReport {
 
     /** Keys are URL-encoded, so no value needs CSV escaping. */
     private void addRow(VersionListing.Entry entry) throws ObjectStoreException {
-        StringJoiner row = new StringJoiner("\",\"", "\"", "\"\n").add(route.source().local())
+        StringJoiner row = new StringJoiner("\",\"", "\"", "\"\n").add(route.source().localName())
                 .add(PercentCoding.encodeKey(entry.key().value()));
         if (allVersions) {
             row.add(entry.id().equals(VersionId.NULL) ? "" : entry.id().toString())
@@ -151,7 +151,7 @@ final class InventoryReport {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator json = new JsonFactory().createGenerator(bytes).useDefaultPrettyPrinter()) {
             json.writeStartObject();
-            json.writeStringField("sourceBucket", route.source().local());
+            json.writeStringField("sourceBucket", route.source().localName());
             json.writeStringField("destinationBucket", BucketInventory.destination(inventory).required("Bucket"));
             json.writeStringField("version", "2016-11-30");
             json.writeStringField("creationTimestamp", Long.toString(begun.toEpochMilli()));

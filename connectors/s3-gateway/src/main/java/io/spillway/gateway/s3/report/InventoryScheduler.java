@@ -18,7 +18,7 @@ import java.util.Set;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.object.ObjectStore;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.gateway.s3.error.S3Exception;
 import io.spillway.gateway.s3.xml.XmlElement;
 import org.slf4j.Logger;
@@ -32,14 +32,14 @@ public final class InventoryScheduler {
 
     private final ObjectStore store;
     private final BucketCatalog buckets;
-    private final KeptTexts checkpoints;
+    private final StateStore checkpoints;
     private final Clock clock;
     private final Runnable failed;
     private final DeliveryAlarms alarms;
     private final Map<String, Instant> retries = new HashMap<>();
 
     /** @param failed called for each report that could not be written */
-    public InventoryScheduler(ObjectStore store, BucketCatalog buckets, KeptTexts checkpoints, Clock clock,
+    public InventoryScheduler(ObjectStore store, BucketCatalog buckets, StateStore checkpoints, Clock clock,
             Runnable failed, DeliveryAlarms alarms) {
         this.alarms = alarms;
         this.store = store;
@@ -52,7 +52,7 @@ public final class InventoryScheduler {
     /** Writes the reports that are due. Call it on the leader, from one thread at a time. */
     public void writeDue() throws ObjectStoreException {
         retries.values().removeIf(clock.instant()::isAfter);
-        Set<String> obsolete = new HashSet<>(checkpoints.all(CHECKPOINT).keySet());
+        Set<String> obsolete = new HashSet<>(checkpoints.list(CHECKPOINT).keySet());
         for (ContainerName bucket : buckets.names()) {
             for (XmlElement inventory : inventories(bucket)) {
                 String name = CHECKPOINT + bucket + "/" + inventory.required("Id");
@@ -63,7 +63,7 @@ public final class InventoryScheduler {
             }
         }
         for (String name : obsolete) {
-            checkpoints.forget(name);
+            checkpoints.delete(name);
         }
     }
 
@@ -88,11 +88,11 @@ public final class InventoryScheduler {
         var report = new DeliveryAlarms.Report(bucket, inventory.required("Id"));
         try {
             new InventoryReport(store, clock, bucket, inventory).write();
-            checkpoints.keep(name, period);
-            alarms.delivered(report);
+            checkpoints.save(name, period);
+            alarms.recordSuccess(report);
         } catch (S3Exception | ObjectStoreException | IOException e) {
             failed.run();
-            alarms.failed(report, InventoryReport.SERVICE, e);
+            alarms.recordFailure(report, InventoryReport.SERVICE, e);
             retries.put(name, clock.instant().plus(RETRY));
             LOG.warn(
                     "Inventory {} of bucket {} failed: {}. Check that the destination is writable and that its policy"

@@ -55,7 +55,7 @@ public final class ReportDelivery {
     ObjectStat put(Route route, String key, String contentType, byte[] content)
             throws S3Exception, ObjectStoreException, IOException {
         Identity identity = new Identity.Iam(List.of(route.service), List.of(), Optional.empty(),
-                Map.of("aws:sourcearn", List.of("arn:aws:s3:::" + route.source.local()), "aws:sourceaccount",
+                Map.of("aws:sourcearn", List.of("arn:aws:s3:::" + route.source.localName()), "aws:sourceaccount",
                         List.of(route.account.value()),
                         // A service belongs to no account, so grants to the destination's own account must not match it.
                         "aws:principalaccount", List.of(), "aws:principalarn", List.of(), "aws:principalisawsservice",
@@ -98,7 +98,7 @@ public final class ReportDelivery {
         }
 
         @Override
-        public Map<ChecksumAlgorithm, byte[]> expected() {
+        public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
             return Map.of();
         }
     }

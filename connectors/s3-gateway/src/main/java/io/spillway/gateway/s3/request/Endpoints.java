@@ -21,17 +21,17 @@ public record Endpoints(Namespaces namespaces, String region, Optional<String> d
 
     /** The domain under which the request's host may name a bucket. */
     public Optional<String> domainOf(RequestHead head) {
-        return hosted(head).flatMap(Namespace::domain).or(() -> domain);
+        return namespaceForHost(head).flatMap(Namespace::domain).or(() -> domain);
     }
 
     /** An access key selects its own namespace at every host name. Only without one does the host name decide. */
     public NamespaceName namespaceOf(AccountPrincipal caller, RequestHead head) {
         return caller.isAnonymous()
-                ? hosted(head).map(Namespace::name).orElse(NamespaceName.DEFAULT)
+                ? namespaceForHost(head).map(Namespace::name).orElse(NamespaceName.DEFAULT)
                 : caller.account().namespace();
     }
 
-    private Optional<Namespace> hosted(RequestHead head) {
+    private Optional<Namespace> namespaceForHost(RequestHead head) {
         if (namespaces.all().isEmpty()) {
             return Optional.empty();
         }

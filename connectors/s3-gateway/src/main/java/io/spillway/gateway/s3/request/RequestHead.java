@@ -18,9 +18,9 @@ import io.spillway.gateway.s3.error.S3Exception;
 public record RequestHead(String method, byte[] path, Query query, Headers headers) {
     private static final String CRC32 = "x-amz-checksum-crc32";
     /** The AWS SDK for JavaScript puts this checksum in presigned PUT URLs, before it has seen the body. */
-    private static final String CRC32_OF_NOTHING = "AAAAAA==";
+    private static final String EMPTY_BODY_CRC32 = "AAAAAA==";
     /** These stay in the query. The AWS SDK for Go capitalises the headers that it puts there in the same way. */
-    private static final Set<String> SIGNATURE = Set.of("X-Amz-Algorithm", "X-Amz-Credential", "X-Amz-Date",
+    private static final Set<String> SIGNATURE_PARAMETERS = Set.of("X-Amz-Algorithm", "X-Amz-Credential", "X-Amz-Date",
             "X-Amz-Expires", "X-Amz-SignedHeaders", "X-Amz-Signature", "X-Amz-Content-Sha256", "X-Amz-Security-Token");
 
     /**
@@ -46,10 +46,10 @@ public record RequestHead(String method, byte[] path, Query query, Headers heade
      */
     public RequestHead withHeadersOfQuery() throws S3Exception {
         Map<String, String> moved = new TreeMap<>();
-        boolean beforeItsBody = query.get(CRC32).equals(Optional.of(CRC32_OF_NOTHING));
+        boolean placeholderChecksum = query.get(CRC32).equals(Optional.of(EMPTY_BODY_CRC32));
         for (String name : query.names()) {
             String header = name.toLowerCase(Locale.ROOT);
-            if ((header.startsWith("x-amz-") && !SIGNATURE.contains(name)) || name.equals("content-type")
+            if ((header.startsWith("x-amz-") && !SIGNATURE_PARAMETERS.contains(name)) || name.equals("content-type")
                     || name.equals("content-md5")) {
                 String value = query.get(name).orElse("");
                 if (!headers.get(header).orElse(value).equals(value)) {
@@ -59,7 +59,7 @@ public record RequestHead(String method, byte[] path, Query query, Headers heade
                 moved.put(name, value);
             }
         }
-        if (beforeItsBody) {
+        if (placeholderChecksum) {
             moved.remove(CRC32);
             moved.remove("x-amz-sdk-checksum-algorithm");
         }

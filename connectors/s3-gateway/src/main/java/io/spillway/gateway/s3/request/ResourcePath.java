@@ -19,7 +19,7 @@ public sealed interface ResourcePath {
 
     record Key(ContainerName bucket, ObjectKey key) implements ResourcePath {}
 
-    default Optional<ContainerName> inBucket() {
+    default Optional<ContainerName> bucketName() {
         return switch (this) {
             case Service _ -> Optional.empty();
             case Bucket(ContainerName bucket) -> Optional.of(bucket);
@@ -31,12 +31,12 @@ public sealed interface ResourcePath {
     default ResourcePath in(NamespaceName namespace) {
         return switch (this) {
             case Service _ -> this;
-            case Bucket(ContainerName bucket) -> new Bucket(bucket.in(namespace));
-            case Key(ContainerName bucket, ObjectKey key) -> new Key(bucket.in(namespace), key);
+            case Bucket(ContainerName bucket) -> new Bucket(bucket.inNamespace(namespace));
+            case Key(ContainerName bucket, ObjectKey key) -> new Key(bucket.inNamespace(namespace), key);
         };
     }
 
-    default Optional<ObjectKey> ofKey() {
+    default Optional<ObjectKey> objectKey() {
         return this instanceof Key(ContainerName _, ObjectKey key) ? Optional.of(key) : Optional.empty();
     }
 

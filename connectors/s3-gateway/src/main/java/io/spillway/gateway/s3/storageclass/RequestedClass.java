@@ -45,7 +45,7 @@ public final class RequestedClass {
         String name = asked.get();
         boolean repeated = name.equalsIgnoreCase(sourceClass);
         return switch (classes.destination(call.owner(), name)) {
-            case Destination.Open _ when classes.takesObjects(call.namespace(), name) -> asked;
+            case Destination.Open _ when classes.acceptsObjects(call.namespace(), name) -> asked;
             case Destination.Open _ when repeated -> Optional.empty();
             case Destination.Open _ -> throw new S3Exception(S3ErrorCode.INVALID_STORAGE_CLASS,
                     "The target of this storage class is being evacuated or is out of service. Write the object as STANDARD")
@@ -69,14 +69,14 @@ public final class RequestedClass {
     }
 
     /** Queues the move of an object that was just written. */
-    public void honour(S3Call call, ObjectStat written, Optional<String> storageClass) throws ObjectStoreException {
+    public void queueMove(S3Call call, ObjectStat written, Optional<String> storageClass) throws ObjectStoreException {
         if (storageClass.isPresent()) {
             classes.move(call.context(), written.ref(), storageClass.get());
         }
     }
 
     /** The attributes of a new multipart upload, with the class that it asks for. */
-    public ObjectAttributes remembered(S3Call call, ObjectAttributes attributes)
+    public ObjectAttributes withRequestedClass(S3Call call, ObjectAttributes attributes)
             throws S3Exception, ObjectStoreException {
         Map<String, String> headers = new TreeMap<>(attributes.headers());
         of(call).ifPresent(name -> headers.put(HEADER, name));
@@ -84,10 +84,10 @@ public final class RequestedClass {
     }
 
     /** Queues the move that a completed upload has remembered, if its account may still use the target. */
-    public void honourRemembered(S3Call call, ObjectStat completed) throws ObjectStoreException {
+    public void queueMoveForUpload(S3Call call, ObjectStat completed) throws ObjectStoreException {
         String name = completed.attributes().headers().get(HEADER);
         if (name != null && classes.destination(call.owner(), name) instanceof Destination.Open) {
-            honour(call, completed, Optional.of(name));
+            queueMove(call, completed, Optional.of(name));
         }
     }
 }

@@ -25,7 +25,7 @@ public interface StorageClasses {
     Destination destination(AccountName account, String storageClass);
 
     /** False while the target of this class is being evacuated, or cannot be opened. */
-    boolean takesObjects(NamespaceName namespace, String storageClass);
+    boolean acceptsObjects(NamespaceName namespace, String storageClass);
 
     /** Lifecycle rules may name classes other than S3's from format level 24 on. */
     FormatLevels levels();

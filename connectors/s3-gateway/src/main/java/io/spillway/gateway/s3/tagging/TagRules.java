@@ -26,12 +26,12 @@ public enum TagRules {
 
     public static final String HEADER = "x-amz-tagging";
 
-    private final int most;
+    private final int maxTags;
     private final String tooMany;
     private final String reserved;
 
-    TagRules(int most, String tooMany, String reserved) {
-        this.most = most;
+    TagRules(int maxTags, String tooMany, String reserved) {
+        this.maxTags = maxTags;
         this.tooMany = tooMany;
         this.reserved = reserved;
     }
@@ -41,7 +41,7 @@ public enum TagRules {
     /** Parses the tagging header of a new object. */
     public static Tags ofNewObject(Headers headers) throws S3Exception {
         Optional<String> header = headers.single(HEADER);
-        return header.isEmpty() ? Tags.NONE : OBJECT.accept(tags(header.get()));
+        return header.isEmpty() ? Tags.NONE : OBJECT.validate(tags(header.get()));
     }
 
     private static List<Tag> tags(String header) throws S3Exception {
@@ -64,7 +64,7 @@ public enum TagRules {
 
     /** The tags in the {@code Tags} element of a CreateBucket request. */
     public static Tags ofNewBucket(XmlInput xml) throws S3Exception {
-        return BUCKET.accept(tagSet(xml));
+        return BUCKET.validate(tagSet(xml));
     }
 
     /** The tags that a {@code Tagging} document names. */
@@ -77,7 +77,7 @@ public enum TagRules {
             }
             tags = Optional.of(tagSet(xml));
         }
-        return accept(tags.orElseThrow(() -> XmlInput.malformed("a Tagging needs a TagSet")));
+        return validate(tags.orElseThrow(() -> XmlInput.malformed("a Tagging needs a TagSet")));
     }
 
     private static List<Tag> tagSet(XmlInput xml) throws S3Exception {
@@ -101,19 +101,19 @@ public enum TagRules {
         return tags;
     }
 
-    private Tags accept(List<Tag> tags) throws S3Exception {
-        if (tags.size() > most) {
+    private Tags validate(List<Tag> tags) throws S3Exception {
+        if (tags.size() > maxTags) {
             throw new S3Exception(S3ErrorCode.BAD_REQUEST, tooMany);
         }
         Map<String, String> pairs = new LinkedHashMap<>();
         for (Tag tag : tags) {
-            if (!Tags.isKey(tag.key)) {
+            if (!Tags.isValidKey(tag.key)) {
                 throw invalid("The TagKey you have provided is invalid", tag);
             }
             if (Tags.isReserved(tag.key)) {
                 throw invalid(reserved, tag);
             }
-            if (!Tags.isValue(tag.value)) {
+            if (!Tags.isValidValue(tag.value)) {
                 throw invalid("The TagValue you have provided is invalid", tag).detail("TagValue", tag.value);
             }
             if (pairs.put(tag.key, tag.value) != null) {

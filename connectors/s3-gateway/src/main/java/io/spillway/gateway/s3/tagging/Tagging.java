@@ -25,29 +25,29 @@ public final class Tagging {
         this.store = store;
     }
 
-    public S3Response ofObject(S3Call call) throws S3Exception, ObjectStoreException {
+    public S3Response getObjectTags(S3Call call) throws S3Exception, ObjectStoreException {
         ObjectStat stat = store.stat(call.context(), call.object());
         return document(stat.tags()).of(stat.publicId());
     }
 
-    public S3Response putOfObject(S3Call call) throws S3Exception, ObjectStoreException, IOException {
+    public S3Response putObjectTags(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         Tags tags = TagRules.OBJECT.read(call.body().readSmall(MAX_BODY, call.heap()));
-        store.tag(call.context(), call.object(), tags);
-        return S3Response.of(200).of(tagged(call, tags));
+        store.setTags(call.context(), call.object(), tags);
+        return S3Response.of(200).of(findTaggedVersion(call, tags));
     }
 
-    public S3Response deleteOfObject(S3Call call) throws S3Exception, ObjectStoreException {
-        store.tag(call.context(), call.object(), Tags.NONE);
-        return S3Response.of(204).of(tagged(call, Tags.NONE));
+    public S3Response deleteObjectTags(S3Call call) throws S3Exception, ObjectStoreException {
+        store.setTags(call.context(), call.object(), Tags.NONE);
+        return S3Response.of(204).of(findTaggedVersion(call, Tags.NONE));
     }
 
     /** The version that has the new tags; empty if a concurrent write has made that unknown. */
-    private Optional<VersionId> tagged(S3Call call, Tags tags) throws S3Exception {
+    private Optional<VersionId> findTaggedVersion(S3Call call, Tags tags) throws S3Exception {
         if (call.object().version().isPresent()) {
             return call.object().version();
         }
         try {
-            ObjectStat current = store.stat(call.internal(), call.object());
+            ObjectStat current = store.stat(call.systemContext(), call.object());
             return current.publicId().filter(_ -> current.tags().equals(tags));
         } catch (ObjectStoreException _) {
             // The tags are stored, so the request has succeeded.
@@ -55,22 +55,22 @@ public final class Tagging {
         }
     }
 
-    public S3Response ofBucket(S3Call call) throws S3Exception, ObjectStoreException {
+    public S3Response getBucketTags(S3Call call) throws S3Exception, ObjectStoreException {
         Tags tags = store.containerTags(call.context(), call.bucket());
         if (tags.equals(Tags.NONE)) {
             throw new S3Exception(S3ErrorCode.NO_SUCH_TAG_SET, "The TagSet does not exist").detail("BucketName",
-                    call.bucket().local());
+                    call.bucket().localName());
         }
         return document(tags);
     }
 
-    public S3Response putOfBucket(S3Call call) throws S3Exception, ObjectStoreException, IOException {
+    public S3Response putBucketTags(S3Call call) throws S3Exception, ObjectStoreException, IOException {
         Tags tags = TagRules.BUCKET.read(call.body().readSmall(MAX_BODY, call.heap()));
         store.tagContainer(call.context(), call.bucket(), tags);
         return S3Response.of(204);
     }
 
-    public S3Response deleteOfBucket(S3Call call) throws ObjectStoreException {
+    public S3Response deleteBucketTags(S3Call call) throws ObjectStoreException {
         store.tagContainer(call.context(), call.bucket(), Tags.NONE);
         return S3Response.of(204);
     }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class CertificateFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateFiles.class);
     /** Polling two small files is cheap, whereas watching a folder misses changes behind symbolic links. */
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
     /** A certificate chain has a few KiB, so a larger file is the wrong one. */
     private static final long MAX_BYTES = 1 << 20;
 
@@ -41,29 +41,29 @@ public final class CertificateFiles implements AutoCloseable {
     private final PeriodicTask watcher;
     private int checks;
     /** The contents last read, valid or not, so that a broken file is logged only once. */
-    private Text seen;
-    private volatile Pair pair;
+    private PemContents lastRead;
+    private volatile CertificateAndKey pair;
     /** The previous pair, for handshakes that chose it before the files changed. */
-    private volatile Pair former;
+    private volatile CertificateAndKey previous;
 
     @SuppressWarnings("ArrayRecordComponent") // compared by Arrays.equals only
-    private record Text(byte[] certificate, byte[] key) {
-        boolean isSame(Text other) {
+    private record PemContents(byte[] certificate, byte[] key) {
+        boolean isSame(PemContents other) {
             return Arrays.equals(certificate, other.certificate) && Arrays.equals(key, other.key);
         }
     }
 
     /** A certificate chain and its private key. */
     @SuppressWarnings("ArrayRecordComponent") // as JSSE wants it; never compared
-    private record Pair(String name, X509Certificate[] chain, PrivateKey key) {}
+    private record CertificateAndKey(String name, X509Certificate[] chain, PrivateKey key) {}
 
-    CertificateFiles(Path certificateFile, Path keyFile, Duration every) throws CertificateException {
+    CertificateFiles(Path certificateFile, Path keyFile, Duration interval) throws CertificateException {
         this.certificateFile = certificateFile;
         this.keyFile = keyFile;
-        this.seen = read();
-        this.pair = parse(seen, "0");
-        this.former = pair;
-        this.watcher = PeriodicTask.of("certificate-reload", every, () -> look(Integer.toString(++checks))).start();
+        this.lastRead = read();
+        this.pair = parse(lastRead, "0");
+        this.previous = pair;
+        this.watcher = PeriodicTask.of("certificate-reload", interval, () -> reloadIfChanged(Integer.toString(++checks))).start();
     }
 
     /**
@@ -72,7 +72,7 @@ public final class CertificateFiles implements AutoCloseable {
      * @throws CertificateException if they cannot be used; the message names the file and the remedy
      */
     public static CertificateFiles open(Path certificate, Path key) throws CertificateException {
-        return new CertificateFiles(certificate, key, LOOK_EVERY);
+        return new CertificateFiles(certificate, key, POLL_INTERVAL);
     }
 
     /** Returns the certificate in use. */
@@ -82,7 +82,7 @@ public final class CertificateFiles implements AutoCloseable {
 
     /** Returns a key manager that gives each handshake the latest certificate, for {@code SSLContext.init} or Netty. */
     public X509ExtendedKeyManager keyManager() {
-        return new Newest();
+        return new ReloadingKeyManager();
     }
 
     @Override
@@ -90,15 +90,15 @@ public final class CertificateFiles implements AutoCloseable {
         watcher.close();
     }
 
-    private void look(String name) {
+    private void reloadIfChanged(String name) {
         try {
-            Text now = read();
-            if (now.isSame(seen)) {
+            PemContents now = read();
+            if (now.isSame(lastRead)) {
                 return;
             }
-            seen = now;
-            Pair newest = parse(now, name);
-            former = pair;
+            lastRead = now;
+            CertificateAndKey newest = parse(now, name);
+            previous = pair;
             pair = newest;
             LOG.info("the new certificate in {} is in service; it expires on {}", certificateFile,
                     newest.chain()[0].getNotAfter().toInstant());
@@ -108,8 +108,8 @@ public final class CertificateFiles implements AutoCloseable {
         }
     }
 
-    private Text read() throws CertificateException {
-        return new Text(read(certificateFile), read(keyFile));
+    private PemContents read() throws CertificateException {
+        return new PemContents(read(certificateFile), read(keyFile));
     }
 
     private static byte[] read(Path file) throws CertificateException {
@@ -125,7 +125,7 @@ public final class CertificateFiles implements AutoCloseable {
         }
     }
 
-    private Pair parse(Text text, String name) throws CertificateException {
+    private CertificateAndKey parse(PemContents text, String name) throws CertificateException {
         X509Certificate[] chain = new X509Certificate[0];
         try {
             chain = CertificateFactory.getInstance("X.509")
@@ -139,8 +139,8 @@ public final class CertificateFiles implements AutoCloseable {
         }
         try {
             PrivateKey key = PemKey.read(text.key(), chain[0].getPublicKey().getAlgorithm());
-            requireOwner(key, chain[0]);
-            return new Pair(name, chain, key);
+            requireMatchingKey(key, chain[0]);
+            return new CertificateAndKey(name, chain, key);
         } catch (GeneralSecurityException e) {
             throw new CertificateException(keyFile + " cannot be used with the certificate in " + certificateFile + ": "
                     + e.getMessage(), e);
@@ -148,7 +148,7 @@ public final class CertificateFiles implements AutoCloseable {
     }
 
     /** Checks that the key matches the certificate; otherwise the error would appear only in handshakes. */
-    private static void requireOwner(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
+    private static void requireMatchingKey(PrivateKey key, X509Certificate certificate) throws GeneralSecurityException {
         Signature signature = Signature.getInstance(switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";
@@ -163,15 +163,15 @@ public final class CertificateFiles implements AutoCloseable {
     }
 
     /** Looks pairs up by alias, so that a handshake never mixes one pair's certificate with another's key. */
-    private final class Newest extends X509ExtendedKeyManager {
-        private @Nullable Pair named(String name) {
-            return Stream.of(pair, former).filter(each -> each.name().equals(name)).findFirst().orElse(null);
+    private final class ReloadingKeyManager extends X509ExtendedKeyManager {
+        private @Nullable CertificateAndKey findByAlias(String name) {
+            return Stream.of(pair, previous).filter(each -> each.name().equals(name)).findFirst().orElse(null);
         }
 
         @Override
         public @Nullable String chooseEngineServerAlias(String keyType, Principal @Nullable [] issuers,
                 @Nullable SSLEngine engine) {
-            Pair newest = pair;
+            CertificateAndKey newest = pair;
             return newest.key().getAlgorithm().equals(keyType) ? newest.name() : null;
         }
 
@@ -183,13 +183,13 @@ public final class CertificateFiles implements AutoCloseable {
 
         @Override
         public X509Certificate @Nullable [] getCertificateChain(String name) {
-            Pair found = named(name);
+            CertificateAndKey found = findByAlias(name);
             return found == null ? null : found.chain().clone();
         }
 
         @Override
         public @Nullable PrivateKey getPrivateKey(String name) {
-            Pair found = named(name);
+            CertificateAndKey found = findByAlias(name);
             return found == null ? null : found.key();
         }
 

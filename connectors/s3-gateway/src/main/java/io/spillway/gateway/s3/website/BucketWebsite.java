@@ -40,7 +40,7 @@ public final class BucketWebsite {
     }
 
     public S3Response put(S3Call call) throws S3Exception, ObjectStoreException, IOException {
-        XmlElement site = DOCUMENT.receive(call);
+        XmlElement site = DOCUMENT.parseRequestBody(call);
         if (site.find("RedirectAllRequestsTo").isEmpty()) {
             validateDocuments(site);
         } else if (site.children().size() > 1) {
@@ -68,7 +68,7 @@ public final class BucketWebsite {
     static S3Exception notConfigured(S3Call call) {
         return new S3Exception(S3ErrorCode.NO_SUCH_WEBSITE_CONFIGURATION,
                 "The specified bucket does not have a website configuration")
-                .detail("BucketName", call.bucket().local());
+                .detail("BucketName", call.bucket().localName());
     }
 
     private static void validateDocuments(XmlElement site) throws S3Exception {

@@ -60,7 +60,7 @@ public final class WebsiteEndpoint {
                 throw new S3Exception(S3ErrorCode.METHOD_NOT_ALLOWED,
                         "The specified method is not allowed against this resource.");
             }
-            return serve(call, BucketWebsite.DOCUMENT.in(containers.configuration(call.bucket()).documents())
+            return serve(call, BucketWebsite.DOCUMENT.findIn(containers.configuration(call.bucket()).documents())
                     .orElseThrow(() -> BucketWebsite.notConfigured(call)));
         } catch (ObjectStoreException e) {
             return errorPage(call, StoreErrors.translate(e));
@@ -70,7 +70,7 @@ public final class WebsiteEndpoint {
     }
 
     private S3Response serve(S3Call call, XmlElement site) throws S3Exception {
-        String key = call.path().ofKey().map(ObjectKey::value).orElse("");
+        String key = call.path().objectKey().map(ObjectKey::value).orElse("");
         Optional<S3Response> redirect = site.find("RedirectAllRequestsTo").map(all -> redirect(call, all, key, ""))
                 .or(() -> route(call, site, key, ""));
         if (redirect.isPresent()) {

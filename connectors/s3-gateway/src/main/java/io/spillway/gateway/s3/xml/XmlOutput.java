@@ -24,7 +24,7 @@ public final class XmlOutput {
     }
 
     /** Starts a document in another service's namespace. */
-    public static XmlOutput in(String namespace, String root) {
+    public static XmlOutput inNamespace(String namespace, String root) {
         return new XmlOutput(DECLARATION, root, " xmlns=\"" + namespace + "\"");
     }
 
@@ -104,7 +104,7 @@ public final class XmlOutput {
     }
 
     /** Estimates the length of a text after escaping. */
-    public static long width(String value) {
+    public static long escapedLength(String value) {
         return value.length() + 5 * value.chars().filter(c -> isEscaped((char) c)).count();
     }
 

@@ -19,7 +19,7 @@ class SigningKeysTest {
     @Test
     void aKeyIsDerivedOnceADay() {
         SigningKey first = keys.of(KEY, TODAY);
-        keys.keep(KEY, TODAY, first);
+        keys.put(KEY, TODAY, first);
         assertThat(keys.of(KEY, TODAY)).isSameAs(first);
         SignatureClaim.Scope tomorrow = new SignatureClaim.Scope("AKIA1", "20261127", "us-east-1", "s3",
                 "aws4_request");
@@ -28,11 +28,11 @@ class SigningKeysTest {
 
     @Test
     void aReplacedSecretIsDerivedAnew() {
-        keys.keep(KEY, TODAY, keys.of(KEY, TODAY));
+        keys.put(KEY, TODAY, keys.of(KEY, TODAY));
         SigningKey other = keys.of(REPLACED, TODAY);
         assertThat(other.sign("x")).isEqualTo(SigningKey.derive(REPLACED.secret(), TODAY).sign("x"))
                 .isNotEqualTo(keys.of(KEY, TODAY).sign("x"));
-        keys.keep(REPLACED, TODAY, other);
+        keys.put(REPLACED, TODAY, other);
         assertThat(keys.of(REPLACED, TODAY)).isSameAs(other);
     }
 }

@@ -155,7 +155,7 @@ class AwsChunkedReaderTest {
             random.nextBytes(content);
             ClientBody body = wire(form, content, random).open(random);
             assertThat(readAll(body, random)).as("seed %d", seed).isEqualTo(content);
-            assertThat(body.expected().keySet()).as("seed %d", seed)
+            assertThat(body.expectedChecksums().keySet()).as("seed %d", seed)
                     .isEqualTo(form.hasTrailer() ? Set.of(ChecksumAlgorithm.CRC32) : Set.of());
         }
     }

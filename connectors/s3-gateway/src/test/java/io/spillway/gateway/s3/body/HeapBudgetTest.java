@@ -32,23 +32,23 @@ class HeapBudgetTest {
     private final HeapBudget budget = new HeapBudget(64 << 10, Duration.ofMillis(20));
 
     private static void assertSlowDown(HeapBudget.Share share, long bytes) {
-        assertThatThrownBy(() -> share.hold(bytes)).isInstanceOfSatisfying(S3Exception.class,
+        assertThatThrownBy(() -> share.reserve(bytes)).isInstanceOfSatisfying(S3Exception.class,
                 e -> assertThat(e.code()).isEqualTo(S3ErrorCode.SLOW_DOWN));
     }
 
     @Test
     void whoFindsNothingLeftIsToldToSlowDownUntilOthersGiveBack() throws S3Exception, IOException {
         try (HeapBudget.Share first = budget.new Share(ONE); HeapBudget.Share second = budget.new Share(ONE)) {
-            first.hold(30 << 10);
+            first.reserve(30 << 10);
             assertSlowDown(second, 30 << 10);
-            first.keep(10 << 10);
-            second.hold(25 << 10);
+            first.shrinkTo(10 << 10);
+            second.reserve(25 << 10);
             assertSlowDown(second, 40 << 10);
         }
         try (HeapBudget.Share all = budget.new Share(ONE)) {
-            all.hold(Long.MAX_VALUE);
+            all.reserve(Long.MAX_VALUE);
             assertSlowDown(budget.new Share(ONE), 1);
-            budget.new Share(new AccountName("another")).hold(8 << 10);
+            budget.new Share(new AccountName("another")).reserve(8 << 10);
         }
     }
 
@@ -68,7 +68,7 @@ class HeapBudgetTest {
                     return some.length;
                 });
         try (HeapBudget.Share share = budget.new Share(ONE); HeapBudget.Share other = budget.new Share(ONE)) {
-            other.hold(10 << 10);
+            other.reserve(10 << 10);
             assertThatThrownBy(() -> body.readSmall(ANNOUNCED, share)).hasMessageContaining("reduce your request rate");
         } catch (IOException e) {
             throw new AssertionError(e);

@@ -21,7 +21,7 @@ class FairSharesTest {
 
     private int takeAll(String name) throws InterruptedException {
         int taken = 0;
-        while (places.take(account(name), 1, NOT_AT_ALL)) {
+        while (places.tryAcquire(account(name), 1, NOT_AT_ALL)) {
             taken++;
         }
         return taken;
@@ -45,7 +45,7 @@ class FairSharesTest {
             assertThat(takeAll("modest" + i)).isEqualTo(1);
         }
         assertThat(takeAll("late")).isZero();
-        places.giveBack(account("modest3"), 1);
+        places.release(account("modest3"), 1);
         assertThat(takeAll("one")).isZero();
         assertThat(takeAll("late")).isEqualTo(1);
     }
@@ -53,55 +53,55 @@ class FairSharesTest {
     @Test
     void aLonelyPlaceIsForAnybody() throws InterruptedException {
         FairShares one = new FairShares(1, 1);
-        assertThat(one.take(account("one"), 1, NOT_AT_ALL)).isTrue();
-        assertThat(one.take(account("one"), 1, NOT_AT_ALL)).isFalse();
-        one.giveBack(account("one"), 1);
-        assertThat(one.take(account("one"), 1, NOT_AT_ALL)).isTrue();
+        assertThat(one.tryAcquire(account("one"), 1, NOT_AT_ALL)).isTrue();
+        assertThat(one.tryAcquire(account("one"), 1, NOT_AT_ALL)).isFalse();
+        one.release(account("one"), 1);
+        assertThat(one.tryAcquire(account("one"), 1, NOT_AT_ALL)).isTrue();
     }
 
     @Test
     void ofThoseWhoWaitTheOneWithTheFewestPlacesIsNext() throws Exception {
         FairShares two = new FairShares(2, 1);
-        assertThat(two.take(account("greedy"), 1, NOT_AT_ALL)).isTrue();
-        assertThat(two.take(account("greedy"), 1, NOT_AT_ALL)).isTrue();
+        assertThat(two.tryAcquire(account("greedy"), 1, NOT_AT_ALL)).isTrue();
+        assertThat(two.tryAcquire(account("greedy"), 1, NOT_AT_ALL)).isTrue();
         CompletableFuture<Boolean> greedy = begins(two, "greedy");
         CompletableFuture<Boolean> modest = begins(two, "modest");
-        two.giveBack(account("greedy"), 1);
+        two.release(account("greedy"), 1);
         assertThat(modest.get()).isTrue();
         assertThat(greedy).isNotDone();
-        two.giveBack(account("greedy"), 1);
+        two.release(account("greedy"), 1);
         assertThat(greedy.get()).isTrue();
     }
 
     @Test
     void unitsAreTakenTogetherOrNotAtAll() throws InterruptedException {
-        assertThat(places.take(account("one"), 49, NOT_AT_ALL)).isFalse();
-        assertThat(places.most()).isEqualTo(48);
-        assertThat(places.take(account("one"), 48, NOT_AT_ALL)).isTrue();
-        assertThat(places.take(account("two"), 13, NOT_AT_ALL)).isFalse();
-        assertThat(places.take(account("two"), 12, NOT_AT_ALL)).isTrue();
-        places.giveBack(account("one"), 40);
-        assertThat(places.take(account("two"), 21, NOT_AT_ALL)).isTrue();
+        assertThat(places.tryAcquire(account("one"), 49, NOT_AT_ALL)).isFalse();
+        assertThat(places.maxPerAccount()).isEqualTo(48);
+        assertThat(places.tryAcquire(account("one"), 48, NOT_AT_ALL)).isTrue();
+        assertThat(places.tryAcquire(account("two"), 13, NOT_AT_ALL)).isFalse();
+        assertThat(places.tryAcquire(account("two"), 12, NOT_AT_ALL)).isTrue();
+        places.release(account("one"), 40);
+        assertThat(places.tryAcquire(account("two"), 21, NOT_AT_ALL)).isTrue();
     }
 
     @Test
     void aLittleIsLeftForEachThoughOthersHoldEverything() throws InterruptedException {
         var memory = new FairShares(64, 4);
         for (String greedy : List.of("one", "two", "three", "four", "five")) {
-            while (memory.take(account(greedy), 1, NOT_AT_ALL)) {
+            while (memory.tryAcquire(account(greedy), 1, NOT_AT_ALL)) {
                 // until there is no more for this one
             }
         }
-        assertThat(memory.take(account("modest"), 2, NOT_AT_ALL)).isTrue();
-        assertThat(memory.take(account("modest"), 2, NOT_AT_ALL)).isTrue();
-        assertThat(memory.take(account("modest"), 1, NOT_AT_ALL)).isFalse();
+        assertThat(memory.tryAcquire(account("modest"), 2, NOT_AT_ALL)).isTrue();
+        assertThat(memory.tryAcquire(account("modest"), 2, NOT_AT_ALL)).isTrue();
+        assertThat(memory.tryAcquire(account("modest"), 1, NOT_AT_ALL)).isFalse();
     }
 
     private static CompletableFuture<Boolean> begins(FairShares places, String name) throws InterruptedException {
         CompletableFuture<Boolean> outcome = new CompletableFuture<>();
         Thread thread = Thread.ofPlatform().daemon().start(() -> {
             try {
-                outcome.complete(places.take(account(name), 1, LONG));
+                outcome.complete(places.tryAcquire(account(name), 1, LONG));
             } catch (InterruptedException e) {
                 outcome.completeExceptionally(e);
             }

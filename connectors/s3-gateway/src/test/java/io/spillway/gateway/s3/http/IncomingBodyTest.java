@@ -14,19 +14,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class IncomingBodyTest {
-    private static final GatewayLimits LIMITS = new GatewayLimits(1, 1, 1 << 20, new GatewayLimits.Patience(
+    private static final GatewayLimits LIMITS = new GatewayLimits(1, 1, 1 << 20, new GatewayLimits.Timeouts(
             Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofMillis(50), Duration.ofHours(1),
             Duration.ofSeconds(1)));
 
     private final CountingPort port = new CountingPort();
-    private final IncomingBody body = new IncomingBody(port, Pace.begin(LIMITS), false);
+    private final IncomingBody body = new IncomingBody(port, ClientStallDetector.begin(LIMITS), false);
 
     private static final class CountingPort implements IncomingBody.Port {
         private int asked;
         private int continued;
 
         @Override
-        public void askForPiece() {
+        public void requestPiece() {
             asked++;
         }
 
@@ -49,15 +49,15 @@ class IncomingBodyTest {
         body.prefetch();
         body.offer(piece(10), false);
         assertThat(read(4)).isEqualTo(4);
-        for (int i = 2; i <= IncomingBody.CAPACITY + 1; i++) {
+        for (int i = 2; i <= IncomingBody.MAX_QUEUED_PIECES + 1; i++) {
             assertThat(port.asked).isEqualTo(i);
             body.offer(piece(10), false);
         }
-        assertThat(port.asked).isEqualTo(IncomingBody.CAPACITY + 1);
+        assertThat(port.asked).isEqualTo(IncomingBody.MAX_QUEUED_PIECES + 1);
         assertThat(read(100)).isEqualTo(6);
         assertThat(read(100)).isEqualTo(10);
         assertThat(read(100)).isEqualTo(10);
-        assertThat(port.asked).isEqualTo(IncomingBody.CAPACITY + 2);
+        assertThat(port.asked).isEqualTo(IncomingBody.MAX_QUEUED_PIECES + 2);
     }
 
     @Test
@@ -108,7 +108,7 @@ class IncomingBodyTest {
 
     @Test
     void leaveToSendIsGivenAtTheFirstReadAndOnce() throws IOException {
-        IncomingBody waiting = new IncomingBody(port, Pace.begin(LIMITS), true);
+        IncomingBody waiting = new IncomingBody(port, ClientStallDetector.begin(LIMITS), true);
         assertThat(port.continued).isZero();
         waiting.offer(piece(8), true);
         assertThat(waiting.read(ByteBuffer.allocate(4))).isEqualTo(4);

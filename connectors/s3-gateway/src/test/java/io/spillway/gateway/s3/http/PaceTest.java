@@ -7,21 +7,21 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class PaceTest {
-    private static final GatewayLimits LIMITS = new GatewayLimits(1, 1, 1000, new GatewayLimits.Patience(
+    private static final GatewayLimits LIMITS = new GatewayLimits(1, 1, 1000, new GatewayLimits.Timeouts(
             Duration.ofSeconds(1), Duration.ofSeconds(1), Duration.ofSeconds(30), Duration.ofHours(1),
             Duration.ofSeconds(1)));
 
     private long now = Long.MAX_VALUE - Duration.ofMinutes(5).toNanos();
-    private final Pace pace = new Pace(LIMITS, () -> now);
+    private final ClientStallDetector pace = new ClientStallDetector(LIMITS, () -> now);
 
     private void waitFor(Duration time) {
         long start = pace.now();
         now += time.toNanos();
-        pace.waitedSince(start);
+        pace.recordWaitSince(start);
     }
 
     private Duration patience() {
-        return Duration.ofNanos(pace.patience());
+        return Duration.ofNanos(pace.remainingNanos());
     }
 
     @Test
@@ -34,16 +34,16 @@ class PaceTest {
     @Test
     void whoPausesAgainAndAgainIsTooSlow() {
         waitFor(Duration.ofSeconds(20));
-        pace.moved(1000);
+        pace.recordBytes(1000);
         assertThat(patience()).isEqualTo(Duration.ofSeconds(11));
         waitFor(Duration.ofSeconds(11));
-        pace.moved(1);
+        pace.recordBytes(1);
         assertThat(patience()).isLessThan(Duration.ofMillis(2));
     }
 
     @Test
     void nothingIsSavedUpByBytesThatCameFast() {
-        pace.moved(1 << 30);
+        pace.recordBytes(1 << 30);
         assertThat(patience()).isEqualTo(Duration.ofSeconds(30));
     }
 

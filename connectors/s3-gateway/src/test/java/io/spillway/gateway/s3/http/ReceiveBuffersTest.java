@@ -20,10 +20,10 @@ class ReceiveBuffersTest {
 
     @Test
     void theyGrowWhileABodyIsReadAndAreSmallForTheNextHead() {
-        buffers.reading(true);
+        buffers.setReadingBody(true);
         fillSome();
-        assertThat(handle.guess()).isEqualTo(ReceiveBuffers.MOST);
-        buffers.reading(false);
+        assertThat(handle.guess()).isEqualTo(ReceiveBuffers.MAX_READ_BYTES);
+        buffers.setReadingBody(false);
         assertThat(handle.guess()).isEqualTo(GatewayLimits.HEAD_BUFFER);
     }
 

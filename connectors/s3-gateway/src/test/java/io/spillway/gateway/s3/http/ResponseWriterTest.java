@@ -33,14 +33,14 @@ class ResponseWriterTest {
     private static final long LEAST_RATE = 16 << 10;
     private static final Duration HOUR = Duration.ofHours(1);
     private static final GatewayLimits LIMITS = new GatewayLimits(1, 1, LEAST_RATE,
-            new GatewayLimits.Patience(HOUR, HOUR, Duration.ofSeconds(30), HOUR, HOUR));
+            new GatewayLimits.Timeouts(HOUR, HOUR, Duration.ofSeconds(30), HOUR, HOUR));
 
     private final AtomicLong now = new AtomicLong();
     /** How often the writer has looked at the clock, which it does before and behind each wait. */
     private final AtomicInteger looks = new AtomicInteger();
     private final Socket socket = new Socket();
     private final EmbeddedChannel channel = new EmbeddedChannel(socket);
-    private final ResponseWriter writer = new ResponseWriter(channel, new Pace(LIMITS, this::look));
+    private final ResponseWriter writer = new ResponseWriter(channel, new ClientStallDetector(LIMITS, this::look));
 
     private long look() {
         looks.incrementAndGet();

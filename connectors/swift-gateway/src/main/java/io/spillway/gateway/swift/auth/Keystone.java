@@ -68,7 +68,7 @@ public final class Keystone implements AutoCloseable {
         Optional<Validated> known = Optional.ofNullable(cache.getIfPresent(token));
         if (known.isEmpty() && refused.getIfPresent(token) == null && TOKEN.matcher(token).matches()) {
             try {
-                known = ask(token);
+                known = requestValidation(token);
             } catch (IOException | DateTimeParseException e) {
                 throw new SwiftException(503,
                         "Keystone cannot validate the token (" + e + "); retry, or check swift.keystone.url");
@@ -81,7 +81,7 @@ public final class Keystone implements AutoCloseable {
         return known.filter(valid -> valid.expires().isAfter(clock.instant())).map(Validated::principal);
     }
 
-    private Optional<Validated> ask(String token) throws IOException, InterruptedException {
+    private Optional<Validated> requestValidation(String token) throws IOException, InterruptedException {
         if (!calls.tryAcquire(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             throw new IOException("too many validations are waiting");
         }

@@ -60,7 +60,7 @@ public record AccountOperations(Containers store, ContainerNames names, SwiftDir
 
     /** S3 has no permission for this, so it is reserved for owners. */
     public synchronized S3Response post(SwiftCall call) throws SwiftException, ObjectStoreException {
-        if (!call.owner()) {
+        if (!call.isOwner()) {
             throw new SwiftException(403, "Changing account metadata needs an unrestricted key of the account");
         }
         StoredHeaders old = StoredHeaders.of(directory, call.path().account());

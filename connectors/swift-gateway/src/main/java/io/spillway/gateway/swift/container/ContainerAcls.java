@@ -64,13 +64,13 @@ record ContainerAcls(Containers store, AccessKeys keys) {
         }
         int number = 0;
         for (ObjectNode grant : grants(call.path().account(), header, List.of(acl.split(",")))) {
-            grant.put("Sid", sid + number++).putArray("Resource").add("arn:aws:s3:::" + bucket.local())
-                    .add("arn:aws:s3:::" + bucket.local() + "/*");
+            grant.put("Sid", sid + number++).putArray("Resource").add("arn:aws:s3:::" + bucket.localName())
+                    .add("arn:aws:s3:::" + bucket.localName() + "/*");
             statements.add(grant);
         }
         try {
             if (number > 0 && BucketAccess.parse(policy.toString()).isPublic()
-                    && store.configuration(bucket).access().has(BucketAccess.Block.BlockPublicPolicy)) {
+                    && store.configuration(bucket).access().isBlockEnabled(BucketAccess.Block.BlockPublicPolicy)) {
                 throw new ObjectStoreException.PublicAccessBlocked(BucketAccess.Block.BlockPublicPolicy);
             }
         } catch (MalformedPolicyException e) {
@@ -149,14 +149,14 @@ record ContainerAcls(Containers store, AccessKeys keys) {
         if (key.isPresent()) {
             return Optional.of(key.get().identity() instanceof Identity.Iam user
                     ? user.arns().getFirst()
-                    : AccessQuery.root(key.get().account().value()));
+                    : AccessQuery.rootArn(key.get().account().value()));
         }
         // A bare word is a Keystone role, which must not be taken for an account.
         if (!AccountName.isLegal(parts[0]) || element.equals(parts[0])) {
             return Optional.empty();
         }
         return parts.length == 1 || parts[1].equals("*")
-                ? Optional.of(AccessQuery.root(parts[0]))
+                ? Optional.of(AccessQuery.rootArn(parts[0]))
                 : Optional.of(parts[1]).filter(user -> user.matches("[\\w+=.@-]+"))
                         .map(user -> "arn:aws:iam::" + parts[0] + ":user/" + user);
     }

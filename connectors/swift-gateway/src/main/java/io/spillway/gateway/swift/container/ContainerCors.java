@@ -35,7 +35,7 @@ public record ContainerCors(Containers store, ContainerNames names) {
         Map<String, String> headers = new HashMap<>(Map.of("allow", METHODS, "access-control-allow-origin",
                 origin.get(), "access-control-allow-methods", METHODS,
                 "access-control-allow-headers", call.header("access-control-request-headers").orElse(""),
-                "access-control-max-age", Metadata.wire(rules.get(META + "max-age")), "vary",
+                "access-control-max-age", Metadata.encodeHeaderValue(rules.get(META + "max-age")), "vary",
                 "Origin, Access-Control-Request-Headers"));
         headers.values().removeIf(String::isEmpty);
         return S3Response.of(200, headers);
@@ -52,7 +52,7 @@ public record ContainerCors(Containers store, ContainerNames names) {
                 .with("access-control-expose-headers", Stream.concat(
                         Stream.of(
                                 ("cache-control content-language content-type expires last-modified pragma etag x-timestamp x-trans-id x-openstack-request-id "
-                                        + Metadata.wire(rules.get(META + "expose-headers"))).split(" +")),
+                                        + Metadata.encodeHeaderValue(rules.get(META + "expose-headers"))).split(" +")),
                         response.headers().keySet().stream().filter(name -> name.contains("-meta-")))
                         .collect(Collectors.joining(", "))))
                 .orElse(response);

@@ -52,7 +52,7 @@ public record ContainerNames(Containers store, BucketCatalog catalog) {
         Optional<String> name = catalog.find(bucket).map(found -> found.documents().get(DOCUMENT));
         return name.isPresent() && find(new SwiftPath(account, name.get(), "")).equals(Optional.of(bucket))
                 ? name.get()
-                : bucket.local();
+                : bucket.localName();
     }
 
     /** Only a miss waits for the read barrier; the store passes one before it authorises anything. */

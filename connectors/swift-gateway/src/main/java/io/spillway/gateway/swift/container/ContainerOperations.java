@@ -55,8 +55,8 @@ public final class ContainerOperations {
         headers.put("x-timestamp", Metadata.timestamp(created));
         headers.put("last-modified", HttpDates.header(Metadata.lastModified(created)));
         headers.put("x-storage-policy", POLICY);
-        headers.put("x-spillway-bucket", bucket.local());
-        Versioning versioning = store.versioning(call.internal(), bucket);
+        headers.put("x-spillway-bucket", bucket.localName());
+        Versioning versioning = store.versioning(call.systemContext(), bucket);
         if (versioning != Versioning.OFF) {
             headers.put(VERSIONS_ENABLED, versioning == Versioning.ENABLED ? "True" : "False");
         }
@@ -74,7 +74,7 @@ public final class ContainerOperations {
         RequestContext creating = call.needing("s3:CreateBucket");
         // A repeated PUT completes one that was interrupted here.
         if (store.setting(creating, bucket, ContainerNames.DOCUMENT).isEmpty()
-                && !bucket.local().equals(call.path().container())) {
+                && !bucket.localName().equals(call.path().container())) {
             store.configure(creating, bucket, ContainerNames.DOCUMENT, Optional.of(call.path().container()));
         }
         if (!changes.isEmpty() || call.header(VERSIONS_ENABLED).isPresent()) {
@@ -138,7 +138,7 @@ public final class ContainerOperations {
         for (String header : List.of(VERSIONS_LOCATION, HISTORY_LOCATION)) {
             String location = Metadata.changes(call, header).get(header);
             if (location != null) {
-                String archive = SwiftPath.decode(Metadata.wire(location));
+                String archive = SwiftPath.decode(Metadata.encodeHeaderValue(location));
                 if (archive.contains("/") || archive.equals(call.path().container())) {
                     throw new SwiftException(412, header + " must name another container, without slashes");
                 }

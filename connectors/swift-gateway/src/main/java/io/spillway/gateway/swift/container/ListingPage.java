@@ -61,7 +61,7 @@ public final class ListingPage {
     }
 
     /** How many more entries to fetch. The store has no descending scan, so a reverse listing reads its whole range. */
-    public int wanted() {
+    public int nextFetchSize() {
         return ended || limit == 0 ? 0 : Math.min(ListRequest.MAX_LIMIT, reverse ? MAX_LIMIT : limit - entries.size());
     }
 
@@ -71,14 +71,14 @@ public final class ListingPage {
             int order = before.isEmpty() ? -1 : ORDER.compare(name(entry), before);
             ended |= order > 0 || order == 0
                     && (beforeVersion.isEmpty() || entry.path("version_id").asText().equals(beforeVersion));
-            if (wanted() > 0) {
+            if (nextFetchSize() > 0) {
                 entries.add(entry);
             }
             if (entries.size() > limit) {
                 entries.removeFirst();
             }
         }
-        call.hold(entries.stream().mapToLong(entry -> HEAP_PER_ENTRY + (long) HEAP_PER_CHAR * name(entry).length())
+        call.reserveHeap(entries.stream().mapToLong(entry -> HEAP_PER_ENTRY + (long) HEAP_PER_CHAR * name(entry).length())
                 .sum());
     }
 

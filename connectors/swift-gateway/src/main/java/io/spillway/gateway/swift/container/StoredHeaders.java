@@ -60,8 +60,8 @@ public record StoredHeaders(Map<String, String> values) {
             boolean privileged = URL_KEY.matcher(name).matches() || name.equals(ContainerAcls.READ)
                     || name.equals(ContainerAcls.WRITE);
             if (!name.startsWith(SETTER)
-                    && (!privileged || call.owner() || get(SETTER + name).equals(call.caller().accessKeyId()))) {
-                shown.put(name, Metadata.wire(value));
+                    && (!privileged || call.isOwner() || get(SETTER + name).equals(call.caller().accessKeyId()))) {
+                shown.put(name, Metadata.encodeHeaderValue(value));
             }
         });
         return shown;

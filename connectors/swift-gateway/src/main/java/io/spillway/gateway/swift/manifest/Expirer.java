@@ -30,7 +30,7 @@ public final class Expirer {
     private static final Logger LOG = LoggerFactory.getLogger(Expirer.class);
     private static final String DOCUMENT = "swift-expiry";
     /** Keeps scanning at 1% of a core. */
-    private static final int REST_FACTOR = 100;
+    private static final int PAUSE_FACTOR = 100;
     /** Lets a POST that postpones the expiry at the last moment commit first. */
     private static final Duration GRACE = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -79,7 +79,7 @@ public final class Expirer {
                         e.getMessage());
             }
         }
-        nextScan = System.nanoTime() + scanning * REST_FACTOR;
+        nextScan = System.nanoTime() + scanning * PAUSE_FACTOR;
     }
 
     /** Returns the nanoseconds spent on listing. */

@@ -105,8 +105,8 @@ public final class JoinedContent implements ObjectContent {
     }
 
     @Override
-    public Optional<FileStretch> stretch() throws ObjectStoreException {
-        return open == null ? Optional.empty() : open.stretch();
+    public Optional<VerifiedRegion> nextFileRegion() throws ObjectStoreException {
+        return open == null ? Optional.empty() : open.nextFileRegion();
     }
 
     private void closePiece() {

@@ -79,7 +79,7 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
         if (manifest.isEmpty() || !joins(context) || DEPTH.isBound() && manifest.get() instanceof Manifest.Dynamic) {
             return next.onRead(context, owner, object);
         }
-        Segments segments = new Segments(store, names, context.needing("s3:GetObject").with(Encryption.Request.NONE),
+        Segments segments = new Segments(store, names, context.withRequiredPermissions("s3:GetObject").with(Encryption.Request.NONE),
                 owner, DEPTH.orElse(0) + 1);
         return Optional.of(stored -> {
             ObjectContent joined = segments.join(stored, manifest.get());
@@ -106,13 +106,13 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
     }
 
     @Override
-    public ObjectStat listed(RequestContext context, ObjectStat object) {
+    public ObjectStat describeInListing(RequestContext context, ObjectStat object) {
         return Manifest.of(object.attributes()).orElse(null) instanceof Manifest.Static(long size, String etag)
                 && joins(context) ? resized(object, size, etag) : object;
     }
 
     @Override
-    public ObjectAttributes copied(RequestContext context, ObjectAttributes source) {
+    public ObjectAttributes attributesForCopy(RequestContext context, ObjectAttributes source) {
         if (!joins(context)) {
             return source;
         }
@@ -151,9 +151,9 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
                 return switch (manifest) {
                     case Manifest.Static(long size, String etag) ->
                         new JoinedContent(reserve(stored, stored.stat().size()), resized(stored.stat(), size, etag),
-                                size, () -> named(stored));
+                                size, () -> loadStaticSegments(stored));
                     case Manifest.Dynamic(String location) ->
-                        listed(stored, SwiftPath.in(owner, SwiftPath.decode(location)));
+                        joinDynamicSegments(stored, SwiftPath.in(owner, SwiftPath.decode(location)));
                 };
             } catch (SwiftException e) {
                 stored.close();
@@ -164,7 +164,7 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
             }
         }
 
-        private List<JoinedContent.Piece> named(ObjectContent stored) throws IOException, ObjectStoreException {
+        private List<JoinedContent.Piece> loadStaticSegments(ObjectContent stored) throws IOException, ObjectStoreException {
             List<JoinedContent.Piece> pieces = new ArrayList<>();
             for (JsonNode segment : Manifest.segments(stored)) {
                 pieces.add(segment.has("data")
@@ -176,12 +176,12 @@ public record SwiftFilters(ObjectReader store, ContainerNames names, ObjectFilte
             return pieces;
         }
 
-        private ObjectContent listed(ObjectContent stored, SwiftPath prefix)
+        private ObjectContent joinDynamicSegments(ObjectContent stored, SwiftPath prefix)
                 throws SwiftException, ObjectStoreException {
             ContainerName bucket = names.find(prefix)
                     .orElseThrow(() -> new ObjectStoreException.NoSuchKey(stored.stat().ref().container(),
                             stored.stat().ref().key()));
-            RequestContext listing = context.needing("s3:ListBucket")
+            RequestContext listing = context.withRequiredPermissions("s3:ListBucket")
                     .with(keys -> keys.replace(Map.of("s3:prefix", List.of(prefix.object()))));
             List<JoinedContent.Piece> pieces = new ArrayList<>();
             long held = 0;

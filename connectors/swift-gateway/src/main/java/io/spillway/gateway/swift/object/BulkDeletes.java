@@ -38,16 +38,16 @@ public record BulkDeletes(ContainerNames names, ContainerOperations containers, 
     public static final int MAX_DELETES = 10_000;
     private static final int MAX_BYTES = 4 << 20;
     /** Concurrent deletes share a sync of the log. */
-    private static final int PARALLEL = 32;
+    private static final int MAX_CONCURRENT_DELETES = 32;
 
     private record Failure(String name, SwiftException error) {}
 
-    public S3Response bulk(SwiftCall call) throws SwiftException, IOException {
+    public S3Response bulkDelete(SwiftCall call) throws SwiftException, IOException {
         if (call.caller().isAnonymous()) {
             throw new SwiftException(401, "A bulk delete needs a token");
         }
         Format format = Format.of(call);
-        List<String> lines = new String(call.document(MAX_BYTES), ISO_8859_1).lines()
+        List<String> lines = new String(call.readBody(MAX_BYTES), ISO_8859_1).lines()
                 .map(line -> line.strip().replaceFirst("^/+", "")).filter(line -> !line.isEmpty())
                 .limit(MAX_DELETES + 1).toList();
         if (lines.size() > MAX_DELETES) {
@@ -61,17 +61,17 @@ public record BulkDeletes(ContainerNames names, ContainerOperations containers, 
     }
 
     /** Keeps the manifest if a segment cannot be deleted, so that the request can be repeated. */
-    public S3Response withSegments(SwiftCall call) throws SwiftException, ObjectStoreException, IOException {
+    public S3Response deleteWithSegments(SwiftCall call) throws SwiftException, ObjectStoreException, IOException {
         Format format = Format.of(call);
         writes.authoriseDelete(call, call.versionOf(names.object(call.path())));
         Set<String> segments = new LinkedHashSet<>();
         Deque<String> nested = new ArrayDeque<>();
-        collect(call, call.versionOf(names.object(call.path())), segments, nested);
+        collectSegments(call, call.versionOf(names.object(call.path())), segments, nested);
         while (!nested.isEmpty()) {
             SwiftPath path = SwiftPath.in(call.path().account(), nested.remove());
             Optional<ContainerName> bucket = names.find(path);
             if (bucket.isPresent()) {
-                collect(call, ObjectRef.current(bucket.get(), path.key()), segments, nested);
+                collectSegments(call, ObjectRef.current(bucket.get(), path.key()), segments, nested);
             }
         }
         List<Failure> failures = deleteAll(call, List.copyOf(segments));
@@ -82,9 +82,9 @@ public record BulkDeletes(ContainerNames names, ContainerOperations containers, 
         return report(format, segments.size() + 1, failures);
     }
 
-    private void collect(SwiftCall call, ObjectRef manifest, Set<String> segments, Deque<String> nested)
+    private void collectSegments(SwiftCall call, ObjectRef manifest, Set<String> segments, Deque<String> nested)
             throws SwiftException, ObjectStoreException, IOException {
-        try (ObjectContent stored = reads.stored(call, manifest)) {
+        try (ObjectContent stored = reads.openUnjoined(call, manifest)) {
             for (JsonNode segment : Manifest.isStatic(stored.stat())
                     ? Manifest.segments(stored)
                     : List.<JsonNode>of()) {
@@ -102,7 +102,7 @@ public record BulkDeletes(ContainerNames names, ContainerOperations containers, 
     }
 
     private List<Failure> deleteAll(SwiftCall call, List<String> encoded) {
-        return encoded.stream().gather(Gatherers.mapConcurrent(PARALLEL, name -> delete(call, name)))
+        return encoded.stream().gather(Gatherers.mapConcurrent(MAX_CONCURRENT_DELETES, name -> delete(call, name)))
                 .flatMap(Optional::stream).collect(Collectors.toCollection(ArrayList::new));
     }
 

@@ -75,8 +75,8 @@ public record ObjectListings(ObjectReader store, ContainerNames names, Container
             String delimiter, ListingPage page) {
         void objects() throws SwiftException, ObjectStoreException, IOException {
             boolean byPath = call.head().query().has("path");
-            for (Optional<String> after = Optional.of(page.after()); after.isPresent() && page.wanted() > 0;) {
-                ListRequest request = new ListRequest(prefix, delimiter, after.get(), page.wanted());
+            for (Optional<String> after = Optional.of(page.after()); after.isPresent() && page.nextFetchSize() > 0;) {
+                ListRequest request = new ListRequest(prefix, delimiter, after.get(), page.nextFetchSize());
                 Listing listing = SwiftFilters.unjoined(() -> store.list(context, bucket, request));
                 List<ObjectNode> entries = new ArrayList<>();
                 listing.objects().stream()
@@ -102,9 +102,9 @@ public record ObjectListings(ObjectReader store, ContainerNames names, Container
                 throw new SwiftException(400, "version_marker needs marker");
             }
             version = version.filter(_ -> !Metadata.isTrue(call.parameter("reverse")));
-            for (Optional<String> after = Optional.of(page.after()); after.isPresent() && page.wanted() > 0;) {
-                VersionListing listing = store.listVersions(context.needing("s3:ListBucketVersions"), bucket,
-                        new VersionListRequest(prefix, delimiter, after.get(), version, page.wanted()));
+            for (Optional<String> after = Optional.of(page.after()); after.isPresent() && page.nextFetchSize() > 0;) {
+                VersionListing listing = store.listVersions(context.withRequiredPermissions("s3:ListBucketVersions"), bucket,
+                        new VersionListRequest(prefix, delimiter, after.get(), version, page.nextFetchSize()));
                 List<ObjectNode> entries = new ArrayList<>(
                         listing.prefixes().stream().map(ListingPage::subdir).toList());
                 for (VersionListing.Entry listed : listing.entries()) {
@@ -129,7 +129,7 @@ public record ObjectListings(ObjectReader store, ContainerNames names, Container
 
         private Optional<ObjectNode> lookUp(ObjectRef ref) throws ObjectStoreException {
             try {
-                return Optional.of(entry(store.stat(call.internal(), ref)));
+                return Optional.of(entry(store.stat(call.systemContext(), ref)));
             } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.NoSuchVersion _) {
                 return Optional.empty();
             }

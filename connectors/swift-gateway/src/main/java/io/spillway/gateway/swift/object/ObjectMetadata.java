@@ -26,7 +26,7 @@ final class ObjectMetadata {
     static final String DELETE_MARKER = "application/x-deleted;swift_versions_deleted=1";
     private static final String META = "x-object-meta-";
     private static final String DEFAULT_TYPE = "application/octet-stream";
-    private static final List<String> KEPT = List.of(TYPE, "content-encoding", "content-disposition",
+    private static final List<String> STORED_HEADERS = List.of(TYPE, "content-encoding", "content-disposition",
             "content-language", "cache-control", "expires", "x-robots-tag");
     private static final long LATEST_EXPIRY = 9_999_999_999L;
 
@@ -35,8 +35,8 @@ final class ObjectMetadata {
     /** Applies the request's headers to inherited attributes. */
     static ObjectAttributes of(SwiftCall call, ObjectAttributes inherited) throws SwiftException {
         Map<String, String> headers = new HashMap<>(inherited.headers());
-        headers.keySet().removeIf(name -> !KEPT.contains(name) && !name.equals(Expirer.DELETE_AT));
-        KEPT.forEach(name -> call.header(name).ifPresent(value -> headers.put(name, value)));
+        headers.keySet().removeIf(name -> !STORED_HEADERS.contains(name) && !name.equals(Expirer.DELETE_AT));
+        STORED_HEADERS.forEach(name -> call.header(name).ifPresent(value -> headers.put(name, value)));
         if (!headers.containsKey(TYPE) || call.header("x-detect-content-type").filter(Metadata::isTrue).isPresent()) {
             headers.put(TYPE, Objects.requireNonNullElse(URLConnection.guessContentTypeFromName(call.path().object()),
                     DEFAULT_TYPE));
@@ -89,7 +89,7 @@ final class ObjectMetadata {
     }
 
     /** The headers of a response to a write. */
-    static Map<String, String> identity(ObjectStat object) {
+    static Map<String, String> writeResponseHeaders(ObjectStat object) {
         Map<String, String> headers = new HashMap<>();
         headers.put("etag", isComposite(object) ? '"' + Manifest.hash(object) + '"' : object.etag());
         headers.put("last-modified", lastModified(object));
@@ -104,12 +104,12 @@ final class ObjectMetadata {
 
     /** The headers of a response to a read. */
     static Map<String, String> headers(ObjectStat object) {
-        Map<String, String> headers = identity(object);
+        Map<String, String> headers = writeResponseHeaders(object);
         headers.putAll(object.attributes().visible().headers());
         headers.put(TYPE, type(object));
         headers.put("accept-ranges", "bytes");
         headers.put("x-timestamp", Metadata.timestamp(object.modified()));
-        object.attributes().metadata().forEach((name, value) -> headers.put(META + name, Metadata.wire(value)));
+        object.attributes().metadata().forEach((name, value) -> headers.put(META + name, Metadata.encodeHeaderValue(value)));
         Manifest manifest = Manifest.of(object.attributes()).orElse(null);
         if (manifest instanceof Manifest.Dynamic(String location)) {
             headers.put(DYNAMIC, location);

@@ -69,10 +69,10 @@ public record ObjectReads(ObjectReader store, ContainerNames names) {
     }
 
     ObjectContent open(SwiftCall call, ObjectRef ref) throws ObjectStoreException {
-        return wantsManifest(call) ? stored(call, ref) : store.get(call.reading(ref), ref);
+        return wantsManifest(call) ? openUnjoined(call, ref) : store.get(call.reading(ref), ref);
     }
 
-    ObjectContent stored(SwiftCall call, ObjectRef ref) throws ObjectStoreException {
+    ObjectContent openUnjoined(SwiftCall call, ObjectRef ref) throws ObjectStoreException {
         return SwiftFilters.unjoined(() -> store.get(call.reading(ref), ref));
     }
 
@@ -92,7 +92,7 @@ public record ObjectReads(ObjectReader store, ContainerNames names) {
             throws SwiftException, ObjectStoreException, IOException {
         Map<String, String> headers = ObjectMetadata.headers(stat);
         if (Manifest.isStatic(stat)) {
-            headers.put("x-manifest-etag", store.stat(call.internal(), stat.ref()).etag());
+            headers.put("x-manifest-etag", store.stat(call.systemContext(), stat.ref()).etag());
         }
         int status = precondition(call, Manifest.hash(stat), stat);
         if (status != 200) {
@@ -134,7 +134,7 @@ public record ObjectReads(ObjectReader store, ContainerNames names) {
             throw new SwiftException(400, "part-number must be a positive integer, and excludes a Range header");
         }
         int number = Integer.parseInt(call.parameter("part-number"));
-        try (ObjectContent stored = stored(call, ref)) {
+        try (ObjectContent stored = openUnjoined(call, ref)) {
             List<Long> sizes = new ArrayList<>();
             if (Manifest.isStatic(stored.stat())) {
                 Manifest.segments(stored).forEach(segment -> sizes.add(Manifest.range(segment).length()));

@@ -55,18 +55,18 @@ public final class ObjectWrites {
 
     public S3Response put(SwiftCall call) throws SwiftException, ObjectStoreException, IOException {
         if (call.header("x-copy-from").isPresent()) {
-            return copy(call, other(call, "x-copy-from"), call.path());
+            return copy(call, pathFromHeader(call, "x-copy-from"), call.path());
         }
         if (call.head().query().has("version-id")) {
             requireNoBody(call);
             ObjectRef current = names.object(call.path());
             return S3Response.of(201,
-                    ObjectMetadata.identity(archive.copy(call, current.at(call.version("version-id")), current)));
+                    ObjectMetadata.writeResponseHeaders(archive.copy(call, current.atVersion(call.version("version-id")), current)));
         }
         ObjectAttributes attributes = ObjectMetadata.of(call, ObjectAttributes.NONE);
         if (call.parameter("multipart-manifest").equals("put")) {
             directory.authorise(call.needing("s3:PutObject"), Action.WRITE_OBJECT, names.object(call.path()));
-            return writeManifest(call, call.path(), attributes, call.document(StaticManifests.MAX_BYTES));
+            return writeManifest(call, call.path(), attributes, call.readBody(StaticManifests.MAX_BYTES));
         }
         if (call.header("x-static-large-object").isPresent()) {
             throw new SwiftException(400,
@@ -77,7 +77,7 @@ public final class ObjectWrites {
 
     private S3Response writeManifest(SwiftCall call, SwiftPath path, ObjectAttributes attributes, byte[] json)
             throws SwiftException, ObjectStoreException, IOException {
-        StaticManifests.Checked checked = manifests.check(call, path, json);
+        StaticManifests.ValidatedManifest checked = manifests.check(call, path, json);
         return write(call, path, checked.manifest().mark(attributes), Upload.of(checked.json())).with("etag",
                 '"' + checked.hash() + '"');
     }
@@ -94,7 +94,7 @@ public final class ObjectWrites {
             archive.beforeWrite(call, path, ref);
         }
         return S3Response.of(201,
-                ObjectMetadata.identity(store.put(
+                ObjectMetadata.writeResponseHeaders(store.put(
                         call.needing("s3:PutObject").with(keys -> keys.add("s3:ObjectCreationOperation", true)),
                         new PutRequest(ref.container(), ref.key(), attributes, Set.of(), Optional.empty(), condition),
                         upload)));
@@ -120,13 +120,13 @@ public final class ObjectWrites {
             throws SwiftException, ObjectStoreException {
         directory.authorise(call.needing("s3:PutObject"), Action.WRITE_OBJECT, ref);
         directory.requireUpgraded(call.path().account(), "A Swift large object");
-        if (store.objectLock(call.internal(), ref.container()).isPresent()) {
+        if (store.objectLock(call.systemContext(), ref.container()).isPresent()) {
             throw new SwiftException(409,
                     "Object lock cannot protect segments; use a single PUT or an S3 multipart upload");
         }
         AccountName owner = store.configuration(ref.container()).owner();
         if (manifest instanceof Manifest.Dynamic(String location)
-                && !(call.owner() && owner.equals(call.caller().account()))) {
+                && !(call.isOwner() && owner.equals(call.caller().account()))) {
             // Otherwise the writer could have a more privileged reader fetch objects for it.
             ObjectRef prefix = names.object(SwiftPath.in(owner, SwiftPath.decode(location)));
             directory.authorise(call.reading(prefix), Action.READ_OBJECT, prefix);
@@ -147,10 +147,10 @@ public final class ObjectWrites {
     }
 
     public S3Response copy(SwiftCall call) throws SwiftException, ObjectStoreException, IOException {
-        return copy(call, call.path(), other(call, "destination"));
+        return copy(call, call.path(), pathFromHeader(call, "destination"));
     }
 
-    private SwiftPath other(SwiftCall call, String header) throws SwiftException, ObjectStoreException {
+    private SwiftPath pathFromHeader(SwiftCall call, String header) throws SwiftException, ObjectStoreException {
         Optional<String> account = call.header(header + "-account");
         SwiftPath path = SwiftPath.in(
                 account.isPresent() ? SwiftPath.account(SwiftPath.decode(account.get())) : call.path().account(),
@@ -196,14 +196,14 @@ public final class ObjectWrites {
             S3Response written = kept instanceof Manifest.Static
                     ? writeManifest(call, to, attributes,
                             StaticManifests.asUploaded(Manifest.segments(content)).toString().getBytes(UTF_8))
-                    : write(call, to, kept == null ? attributes : kept.mark(attributes), selected(call, ref, content));
+                    : write(call, to, kept == null ? attributes : kept.mark(attributes), selectCopyRange(call, ref, content));
             return written.with("x-copied-from", PercentCoding.encodeKey(from.withinAccount()))
                     .with("x-copied-from-account", SwiftPath.ACCOUNT_PREFIX + from.account())
                     .with("x-copied-from-last-modified", ObjectMetadata.lastModified(source));
         }
     }
 
-    private Upload selected(SwiftCall call, ObjectRef ref, ObjectContent content)
+    private Upload selectCopyRange(SwiftCall call, ObjectRef ref, ObjectContent content)
             throws SwiftException, ObjectStoreException, IOException {
         long size = content.stat().size();
         List<ByteRange> ranges = ObjectReads.wantsPart(call, content.stat())

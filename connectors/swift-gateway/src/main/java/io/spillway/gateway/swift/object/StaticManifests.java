@@ -33,9 +33,9 @@ public record StaticManifests(ObjectReader store, ContainerNames names) {
     private static final Set<String> FIELDS = Set.of("path", "etag", "size_bytes", "range");
 
     /** @param hash the ETag of the whole object in Swift */
-    record Checked(String json, String hash, Manifest manifest) {}
+    record ValidatedManifest(String json, String hash, Manifest manifest) {}
 
-    Checked check(SwiftCall call, SwiftPath target, byte[] json) throws SwiftException, ObjectStoreException {
+    ValidatedManifest check(SwiftCall call, SwiftPath target, byte[] json) throws SwiftException, ObjectStoreException {
         List<JsonNode> segments = new ArrayList<>();
         StringBuilder errors = new StringBuilder();
         for (JsonNode entry : parse(json)) {
@@ -63,7 +63,7 @@ public record StaticManifests(ObjectReader store, ContainerNames names) {
         if (!Upload.etag(call).orElse(hash).equalsIgnoreCase(hash)) {
             throw new SwiftException(422, "The ETag must be the MD5 of the segments' ETags");
         }
-        return new Checked(stored, hash, new Manifest.Static(size, hash + "-" + segments.size()));
+        return new ValidatedManifest(stored, hash, new Manifest.Static(size, hash + "-" + segments.size()));
     }
 
     private static JsonNode parse(byte[] json) throws SwiftException {

@@ -35,7 +35,7 @@ record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory di
         Optional<ContainerName> archive = location(path, StoredHeaders.of(store, ref.container()));
         if (archive.isPresent()) {
             directory.authorise(call.needing("s3:PutObject"), Action.WRITE_OBJECT, ref);
-            keep(call, ref, archive.get());
+            archiveCurrent(call, ref, archive.get());
         }
     }
 
@@ -51,7 +51,7 @@ record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory di
         if (settings.get(ContainerOperations.HISTORY_LOCATION).isEmpty()) {
             return restore(call, ref, archive.get());
         }
-        keep(call, ref, archive.get());
+        archiveCurrent(call, ref, archive.get());
         // The offset sorts the marker after a version of the same millisecond.
         store.put(call.needing("s3:PutObject"), new PutRequest(archive.get(), key(ref, call.time().plusNanos(10_000)),
                 ObjectMetadata.onlyType(ObjectMetadata.DELETE_MARKER), Set.of(), Optional.empty(),
@@ -94,12 +94,12 @@ record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory di
                 + settings.get(ContainerOperations.HISTORY_LOCATION);
         return name.isEmpty()
                 ? Optional.empty()
-                : Optional.of(names.find(SwiftPath.in(path.account(), SwiftPath.decode(Metadata.wire(name))))
+                : Optional.of(names.find(SwiftPath.in(path.account(), SwiftPath.decode(Metadata.encodeHeaderValue(name))))
                         .orElseThrow(() -> new SwiftException(412,
                                 "The container for old versions does not exist; create it, or remove the container's versions location")));
     }
 
-    private void keep(SwiftCall call, ObjectRef ref, ContainerName archive)
+    private void archiveCurrent(SwiftCall call, ObjectRef ref, ContainerName archive)
             throws SwiftException, ObjectStoreException {
         Optional<ObjectStat> current = find(call, ref).filter(old -> !Expirer.isExpired(old, call::time));
         if (current.isPresent()) {
@@ -121,7 +121,7 @@ record VersionArchive(ObjectStore store, ContainerNames names, SwiftDirectory di
     /** Looks an object up without authorising the caller. */
     Optional<ObjectStat> find(SwiftCall call, ObjectRef ref) throws ObjectStoreException {
         try {
-            return Optional.of(store.stat(call.internal(), ref));
+            return Optional.of(store.stat(call.systemContext(), ref));
         } catch (ObjectStoreException.NoSuchKey | ObjectStoreException.NoSuchVersion
                 | ObjectStoreException.IsDeleteMarker _) {
             return Optional.empty();

@@ -67,7 +67,7 @@ public final class Metadata {
     }
 
     /** Encodes a header value with one char for each byte of UTF-8. */
-    public static String wire(String text) {
+    public static String encodeHeaderValue(String text) {
         return new String(text.replaceAll("[\\p{Cntrl}&&[^\t]]", " ").strip().getBytes(UTF_8), ISO_8859_1);
     }
 

@@ -32,7 +32,7 @@ public record SwiftCall(RequestHead head, SwiftPath path, AccountPrincipal calle
     private static final int HEAP_PER_BYTE = 16;
 
     public RequestContext needing(String... permissions) {
-        return context.needing(permissions);
+        return context.withRequiredPermissions(permissions);
     }
 
     public RequestContext reading(ObjectRef ref) {
@@ -51,7 +51,7 @@ public record SwiftCall(RequestHead head, SwiftPath path, AccountPrincipal calle
     }
 
     /** Returns a system context for follow-up reads of a request that the store authorises. */
-    public RequestContext internal() {
+    public RequestContext systemContext() {
         return new RequestContext(new SystemPrincipal("swift"), context.requestId(), context.deadline());
     }
 
@@ -65,7 +65,7 @@ public record SwiftCall(RequestHead head, SwiftPath path, AccountPrincipal calle
         return head.query().get(name).orElse("");
     }
 
-    public boolean owner() {
+    public boolean isOwner() {
         return ownership.getAsBoolean();
     }
 
@@ -75,7 +75,7 @@ public record SwiftCall(RequestHead head, SwiftPath path, AccountPrincipal calle
 
     /** Applies the version-id parameter. */
     public ObjectRef versionOf(ObjectRef current) throws SwiftException {
-        return parameter("version-id").isEmpty() ? current : current.at(version("version-id"));
+        return parameter("version-id").isEmpty() ? current : current.atVersion(version("version-id"));
     }
 
     public VersionId version(String name) throws SwiftException {
@@ -96,24 +96,24 @@ public record SwiftCall(RequestHead head, SwiftPath path, AccountPrincipal calle
     }
 
     /** Reads the whole body into the request's share of the heap. */
-    public byte[] document(int limit) throws SwiftException, IOException {
+    public byte[] readBody(int limit) throws SwiftException, IOException {
         long announced = length().orElse(0);
         ByteArrayOutputStream document = new ByteArrayOutputStream();
         ByteBuffer piece = ByteBuffer.allocate(8192);
         while (Math.max(announced, document.size()) <= limit) {
             if (body.read(piece.clear()) < 0) {
-                hold((long) document.size() * HEAP_PER_BYTE);
+                reserveHeap((long) document.size() * HEAP_PER_BYTE);
                 return document.toByteArray();
             }
-            hold(2L * document.size());
+            reserveHeap(2L * document.size());
             document.write(piece.array(), 0, piece.position());
         }
         throw new SwiftException(413, "The request body may have at most " + limit + " bytes");
     }
 
-    public void hold(long bytes) throws SwiftException, IOException {
+    public void reserveHeap(long bytes) throws SwiftException, IOException {
         try {
-            heap.hold(bytes);
+            heap.reserve(bytes);
         } catch (S3Exception e) {
             throw SwiftException.of(e);
         }

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class ContainerNamesTest {
     private static String bucket(String account, String container) {
-        return ContainerNames.derived(new SwiftPath(new AccountName(account), container, "")).local();
+        return ContainerNames.derived(new SwiftPath(new AccountName(account), container, "")).localName();
     }
 
     /** Stored containers are found by this name. */

@@ -27,7 +27,7 @@ public record AccessRequest(List<String> permissions, Optional<String> source, C
     }
 
     /** Adds condition keys that are known only from the request's body. */
-    public AccessRequest with(Consumer<ConditionKeys> more) {
+    public AccessRequest withConditionKeys(Consumer<ConditionKeys> more) {
         return new AccessRequest(permissions, source, keys.andThen(more), acl);
     }
 }

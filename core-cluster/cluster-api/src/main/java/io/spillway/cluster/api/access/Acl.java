@@ -54,18 +54,18 @@ public record Acl(AccountName owner, List<Grant> grants) {
         public Acl resolve(AccountName owner, AccountName bucketOwner) {
             Stream<Grant> others = switch (this) {
                 case PRIVATE -> Stream.empty();
-                case PUBLIC_READ -> to(EVERYONE, Permission.READ);
-                case PUBLIC_READ_WRITE -> to(EVERYONE, Permission.READ, Permission.WRITE);
-                case AUTHENTICATED_READ -> to(AUTHENTICATED, Permission.READ);
-                case BUCKET_OWNER_READ -> to(bucketOwner.value(), Permission.READ);
-                case BUCKET_OWNER_FULL_CONTROL -> to(bucketOwner.value(), Permission.FULL_CONTROL);
-                case LOG_DELIVERY_WRITE -> to(LOG_DELIVERY, Permission.WRITE, Permission.READ_ACP);
+                case PUBLIC_READ -> grantsTo(EVERYONE, Permission.READ);
+                case PUBLIC_READ_WRITE -> grantsTo(EVERYONE, Permission.READ, Permission.WRITE);
+                case AUTHENTICATED_READ -> grantsTo(AUTHENTICATED, Permission.READ);
+                case BUCKET_OWNER_READ -> grantsTo(bucketOwner.value(), Permission.READ);
+                case BUCKET_OWNER_FULL_CONTROL -> grantsTo(bucketOwner.value(), Permission.FULL_CONTROL);
+                case LOG_DELIVERY_WRITE -> grantsTo(LOG_DELIVERY, Permission.WRITE, Permission.READ_ACP);
             };
-            return new Acl(owner, Stream.concat(to(owner.value(), Permission.FULL_CONTROL),
+            return new Acl(owner, Stream.concat(grantsTo(owner.value(), Permission.FULL_CONTROL),
                     others.filter(grant -> !grant.grantee.equals(owner.value()))).toList());
         }
 
-        private static Stream<Grant> to(String grantee, Permission... permissions) {
+        private static Stream<Grant> grantsTo(String grantee, Permission... permissions) {
             return Stream.of(permissions).map(permission -> new Grant(grantee, permission));
         }
     }

@@ -26,20 +26,20 @@ public record Authorship(String digest, Lineage last, Lineage earlier) {
         String stored = documents.get(kind + SUFFIX);
         return stored == null && !documents.containsKey(kind)
                 ? NONE
-                : (stored == null ? NONE : decode(stored)).verified(documents.getOrDefault(kind, ""), now);
+                : (stored == null ? NONE : decode(stored)).checkedAgainst(documents.getOrDefault(kind, ""), now);
     }
 
     /** Returns this record if its digest matches the value, and otherwise one whose last author is unknown. */
-    public Authorship verified(String value, long now) {
-        return digest.equals(digestOf(value)) ? this : rewritten(value, Lineage.of(Lineage.UNKNOWN, now));
+    public Authorship checkedAgainst(String value, long now) {
+        return digest.equals(digestOf(value)) ? this : withNewValue(value, Lineage.of(Lineage.UNKNOWN, now));
     }
 
-    public Authorship rewritten(String value, Lineage author) {
-        return new Authorship(digestOf(value), author, all());
+    public Authorship withNewValue(String value, Lineage author) {
+        return new Authorship(digestOf(value), author, allAuthors());
     }
 
-    public Lineage all() {
-        return earlier.and(last);
+    public Lineage allAuthors() {
+        return earlier.merge(last);
     }
 
     public String encode() {

@@ -37,7 +37,7 @@ public record BucketAccess(Optional<AccessPolicy> policy, Optional<Ownership> ow
     }
 
     public static BucketAccess of(Map<String, String> documents) {
-        return new BucketAccess(Optional.ofNullable(documents.get(POLICY)).map(BucketAccess::stored),
+        return new BucketAccess(Optional.ofNullable(documents.get(POLICY)).map(BucketAccess::parseStoredPolicy),
                 unlessDeleted(documents.getOrDefault(OWNERSHIP, Ownership.BucketOwnerEnforced.name()))
                         .map(Ownership::valueOf),
                 unlessDeleted(documents.getOrDefault(PUBLIC_ACCESS, encode(EnumSet.allOf(Block.class))))
@@ -63,7 +63,7 @@ public record BucketAccess(Optional<AccessPolicy> policy, Optional<Ownership> ow
         return kind.equals(POLICY) && AccessPolicy.keyOfLevel25(document).isPresent();
     }
 
-    private static AccessPolicy stored(String policy) {
+    private static AccessPolicy parseStoredPolicy(String policy) {
         try {
             return parse(policy);
         } catch (MalformedPolicyException e) {
@@ -75,11 +75,11 @@ public record BucketAccess(Optional<AccessPolicy> policy, Optional<Ownership> ow
         return ownership.orElse(Ownership.ObjectWriter) != Ownership.BucketOwnerEnforced;
     }
 
-    public boolean isPlain() {
+    public boolean hasNoPolicyOrAcls() {
         return policy.isEmpty() && !hasAcls();
     }
 
-    public boolean has(Block block) {
+    public boolean isBlockEnabled(Block block) {
         return blocks.orElse(Set.of()).contains(block);
     }
 
@@ -88,9 +88,9 @@ public record BucketAccess(Optional<AccessPolicy> policy, Optional<Ownership> ow
     }
 
     /** The ACL in force, given the stored one of the bucket or of an object. */
-    public Acl effective(Optional<String> stored, AccountName bucketOwner) {
+    public Acl effectiveAcl(Optional<String> stored, AccountName bucketOwner) {
         Acl acl = stored.filter(_ -> hasAcls()).map(Acl::decode).orElseGet(() -> Acl.privateTo(bucketOwner));
-        return has(Block.IgnorePublicAcls)
+        return isBlockEnabled(Block.IgnorePublicAcls)
                 ? new Acl(acl.owner(), acl.grants().stream().filter(grant -> !grant.isPublic()).toList())
                 : acl;
     }

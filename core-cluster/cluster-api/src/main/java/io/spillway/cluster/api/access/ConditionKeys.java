@@ -45,7 +45,7 @@ public final class ConditionKeys {
     }
 
     /** Encodes the keys that describe a new object. The later requests of a multipart upload do not repeat them. */
-    public String ofNewObject() {
+    public String encodeNewObjectKeys() {
         return values.keySet().stream().filter(
                 key -> key.matches("s3:(requestobjecttag|object-lock|x-amz-(acl|grant|server|storage|website)).*"))
                 .flatMap(key -> get(key).stream()
@@ -54,7 +54,7 @@ public final class ConditionKeys {
                 .collect(Collectors.joining("&"));
     }
 
-    /** Overrides keys by the result of {@link #ofNewObject}. */
+    /** Overrides keys by the result of {@link #encodeNewObjectKeys}. */
     public void restore(String encoded) {
         replace(Arrays.stream(encoded.split("&")).map(pair -> pair.split("=", 2))
                 .collect(Collectors.groupingBy(pair -> URLDecoder.decode(pair[0], StandardCharsets.UTF_8),

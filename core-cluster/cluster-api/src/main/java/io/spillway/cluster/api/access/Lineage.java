@@ -22,7 +22,7 @@ public record Lineage(Map<String, Long> keys) {
     /** A key that creates its own successor would let a lineage grow for ever. */
     private static final int MAX_KEYS = 16;
     /** Precedes the ID of a key that is only possibly behind the change. */
-    private static final String SUSPECTED = "?";
+    private static final String SUSPECTED_PREFIX = "?";
 
     public Lineage {
         keys = Map.copyOf(keys);
@@ -35,7 +35,7 @@ public record Lineage(Map<String, Long> keys) {
     /**
      * Merges two lineages. Past the limit, the oldest and newest keys stay, and those between become {@link #UNKNOWN}.
      */
-    public Lineage and(Lineage other) {
+    public Lineage merge(Lineage other) {
         if (keys.isEmpty() || other.keys.isEmpty()) {
             return keys.isEmpty() ? other : this;
         }
@@ -52,20 +52,20 @@ public record Lineage(Map<String, Long> keys) {
         return new Lineage(all);
     }
 
-    public boolean has(String key, Instant since) {
+    public boolean hasActedSince(String key, Instant since) {
         return keys.getOrDefault(key, Long.MIN_VALUE) >= since.getEpochSecond();
     }
 
-    /** Returns these keys marked as possible authors, which {@link #suspects} finds and {@link #has} does not. */
-    public Lineage suspected() {
+    /** Returns these keys marked as possible authors, which {@link #mayHaveActedSince} finds and {@link #hasActedSince} does not. */
+    public Lineage asSuspected() {
         Map<String, Long> marked = new HashMap<>();
         keys.forEach((key, time) -> marked
-                .merge(key.equals(UNKNOWN) || key.startsWith(SUSPECTED) ? key : SUSPECTED + key, time, Math::max));
+                .merge(key.equals(UNKNOWN) || key.startsWith(SUSPECTED_PREFIX) ? key : SUSPECTED_PREFIX + key, time, Math::max));
         return new Lineage(marked);
     }
 
-    public boolean suspects(String key, Instant since) {
-        return has(SUSPECTED + key, since);
+    public boolean mayHaveActedSince(String key, Instant since) {
+        return hasActedSince(SUSPECTED_PREFIX + key, since);
     }
 
     String encode() {

@@ -34,7 +34,7 @@ public interface AccessKeyRegister extends AccessKeys {
      * Disables a key from the given time, or enables it again if {@code end} is empty. Enabling an expired key causes
      * an {@link IllegalArgumentException}.
      */
-    void endAt(String id, Optional<Instant> end);
+    void disableAt(String id, Optional<Instant> end);
 
     void remove(String id);
 
@@ -58,7 +58,7 @@ public interface AccessKeyRegister extends AccessKeys {
     record KeyEntry(String id, AccountName account, KeyRights rights, Instant created, Optional<Instant> expires,
             Optional<Instant> stopped) {
         /** Returns the earlier of the times at which the key expires and is disabled; empty for never. */
-        public Optional<Instant> end() {
+        public Optional<Instant> validUntil() {
             return Stream.concat(expires.stream(), stopped.stream()).min(Comparator.naturalOrder());
         }
     }

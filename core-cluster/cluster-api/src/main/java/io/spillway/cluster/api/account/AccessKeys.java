@@ -53,7 +53,7 @@ public interface AccessKeys {
             return new Principal.AccountPrincipal(account, id, rights, identity, origin);
         }
 
-        public AccessKey with(KeyRights other) {
+        public AccessKey withPermissions(KeyRights other) {
             return new AccessKey(id, secret, account, other, identity, origin);
         }
     }

@@ -23,18 +23,18 @@ public final class CredentialsFile {
     /** The entry for the endpoint that a file of MinIO, rclone or s3cmd gives with its key. */
     public static final String SERVICE = "service";
     private static final String DEFAULT = "default";
-    private static final Spelling S3 = new Spelling("aws_access_key_id", "aws_secret_access_key");
-    private static final Spelling B2 = new Spelling("applicationKeyId", "applicationKey");
+    private static final KeyFieldNames S3 = new KeyFieldNames("aws_access_key_id", "aws_secret_access_key");
+    private static final KeyFieldNames B2 = new KeyFieldNames("applicationKeyId", "applicationKey");
     private static final String TOKEN = "aws_session_token";
-    private static final List<Spelling> OF_S3 = List.of(S3, new Spelling("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"),
-            new Spelling("Access key ID", "Secret access key"), new Spelling("AccessKeyId", "SecretAccessKey"),
-            new Spelling("AWSAccessKeyId", "AWSSecretKey"), new Spelling("access_key_id", "secret_access_key"),
-            new Spelling("accessKey", "secretKey"), new Spelling("access_key", "secret_key"),
-            new Spelling("Access Key", "Secret Key"),
-            new Spelling("Key ID", "Secret key"), new Spelling("MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD"),
-            new Spelling("MINIO_ACCESS_KEY", "MINIO_SECRET_KEY"));
-    private static final List<Spelling> OF_B2 = List.of(B2, new Spelling("keyID", "applicationKey"),
-            new Spelling("B2_APPLICATION_KEY_ID", "B2_APPLICATION_KEY"));
+    private static final List<KeyFieldNames> S3_FIELD_NAMES = List.of(S3, new KeyFieldNames("AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"),
+            new KeyFieldNames("Access key ID", "Secret access key"), new KeyFieldNames("AccessKeyId", "SecretAccessKey"),
+            new KeyFieldNames("AWSAccessKeyId", "AWSSecretKey"), new KeyFieldNames("access_key_id", "secret_access_key"),
+            new KeyFieldNames("accessKey", "secretKey"), new KeyFieldNames("access_key", "secret_key"),
+            new KeyFieldNames("Access Key", "Secret Key"),
+            new KeyFieldNames("Key ID", "Secret key"), new KeyFieldNames("MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD"),
+            new KeyFieldNames("MINIO_ACCESS_KEY", "MINIO_SECRET_KEY"));
+    private static final List<KeyFieldNames> B2_FIELD_NAMES = List.of(B2, new KeyFieldNames("keyID", "applicationKey"),
+            new KeyFieldNames("B2_APPLICATION_KEY_ID", "B2_APPLICATION_KEY"));
     private static final Map<String, List<String>> SETTINGS = Map.of("region",
             List.of("region", "aws_region", "aws_default_region"),
             SERVICE,
@@ -43,7 +43,7 @@ public final class CredentialsFile {
             "proxy_password", List.of("proxy_password"));
 
     /** One tool's names for the ID and the secret of a key. */
-    private record Spelling(String id, String secret) {}
+    private record KeyFieldNames(String id, String secret) {}
 
     private CredentialsFile() {}
 
@@ -83,7 +83,7 @@ public final class CredentialsFile {
     public static Map<String, String> readS3(Path file) throws CredentialsException {
         Map<String, String> values = new HashMap<>(read(file));
         if (!values.containsKey(S3.id()) && !values.containsKey(B2.id())) {
-            throw noKey("the credentials file " + file, "no access key");
+            throw missingKeyError("the credentials file " + file, "no access key");
         }
         values.computeIfAbsent(S3.id(), _ -> values.get(B2.id()));
         values.computeIfAbsent(S3.secret(), _ -> values.get(B2.secret()));
@@ -95,7 +95,7 @@ public final class CredentialsFile {
         return parse(text, Optional.empty());
     }
 
-    /** Parses the text of a credentials file, as {@link #read(Path, Optional)} does. */
+    /** Parses the text of a credentials file, as {@link #read(DecisionNode, Optional)} does. */
     public static Map<String, String> parse(String text, Optional<UnaryOperator<Map<String, String>>> vendor)
             throws CredentialsException {
         return text.isBlank() ? Map.of() : parse(text, DEFAULT, "the text of the credentials", vendor);
@@ -103,9 +103,9 @@ public final class CredentialsFile {
 
     private static Map<String, String> parse(String text, String wanted, String subject,
             Optional<UnaryOperator<Map<String, String>>> vendor) throws CredentialsException {
-        List<Profile> all = CredentialsSyntax.profiles(text, subject);
+        List<Profile> all = CredentialsSyntax.parseProfiles(text, subject);
         List<Profile> keyed = all.stream().filter(
-                profile -> vendor.map(own -> !own.apply(folded(profile)).isEmpty()).orElseGet(() -> hasKey(profile)))
+                profile -> vendor.map(own -> !own.apply(normalise(profile)).isEmpty()).orElseGet(() -> hasKey(profile)))
                 .toList();
         String name = all.stream().anyMatch(profile -> profile.name().equals(wanted))
                 ? wanted
@@ -120,13 +120,13 @@ public final class CredentialsFile {
         }
         Map<String, String> values = new HashMap<>();
         for (Profile profile : chosen) {
-            SETTINGS.forEach((setting, names) -> find(profile, names.stream())
+            SETTINGS.forEach((setting, names) -> findField(profile, names.stream())
                     .ifPresent(field -> values.put(setting, field.getValue())));
         }
         values.keySet().removeIf(setting -> vendor.isPresent() && !setting.startsWith("proxy_"));
         Optional<Profile> last = chosen.reversed().stream().filter(keyed::contains).findFirst();
         if (last.isPresent()) {
-            values.putAll(vendor.isPresent() ? vendor.get().apply(folded(last.get())) : key(last.get(), subject));
+            values.putAll(vendor.isPresent() ? vendor.get().apply(normalise(last.get())) : extractKey(last.get(), subject));
         } else if (!keyed.isEmpty() && !values.containsKey("proxy_user")) {
             throw new CredentialsException(
                     subject + " has no key for the profile \"" + wanted + "\"; append one of these to the file's name: "
@@ -139,75 +139,75 @@ public final class CredentialsFile {
                             + B2.id() + " = ... and " + B2.secret()
                             + " = ... for B2. docs/reference/credentials.md lists all forms");
         } else if (chosen.stream()
-                .anyMatch(profile -> find(profile,
+                .anyMatch(profile -> findField(profile,
                         Stream.of("role_arn", "sso_session", "sso_start_url", "credential_process")).isPresent())
                 && !values.containsKey("proxy_user")) {
             throw new CredentialsException(subject
                     + " describes a login, not a key; save the output of \"aws configure export-credentials\" and name that file");
         } else if (values.isEmpty()) {
-            throw noKey(subject, text.contains("[") ? "nothing under [" + wanted + "] that is a key" : "no access key");
+            throw missingKeyError(subject, text.contains("[") ? "nothing under [" + wanted + "] that is a key" : "no access key");
         }
         return values;
     }
 
-    private static CredentialsException noKey(String subject, String lack) {
+    private static CredentialsException missingKeyError(String subject, String lack) {
         return new CredentialsException(subject + " has " + lack
                 + "; name the CSV or JSON file that the console offers for a new access key, or write the lines "
                 + S3.id() + " = ... and " + S3.secret() + " = ... (for B2, " + B2.id() + " and " + B2.secret() + ")");
     }
 
-    private static Stream<Spelling> spellings() {
-        return Stream.concat(OF_S3.stream(), OF_B2.stream());
+    private static Stream<KeyFieldNames> allFieldNames() {
+        return Stream.concat(S3_FIELD_NAMES.stream(), B2_FIELD_NAMES.stream());
     }
 
     private static boolean hasKey(Profile profile) {
-        return find(profile, spellings().flatMap(spelling -> Stream.of(spelling.id(), spelling.secret()))).isPresent();
+        return findField(profile, allFieldNames().flatMap(spelling -> Stream.of(spelling.id(), spelling.secret()))).isPresent();
     }
 
-    private static Map<String, String> key(Profile profile, String subject) throws CredentialsException {
+    private static Map<String, String> extractKey(Profile profile, String subject) throws CredentialsException {
         Map<String, String> key = new HashMap<>();
-        for (List<Spelling> family : List.of(OF_S3, OF_B2)) {
-            for (Spelling spelling : family.reversed()) {
-                find(profile, Stream.of(spelling.id()))
-                        .ifPresent(id -> find(profile, Stream.of(spelling.secret())).ifPresent(
+        for (List<KeyFieldNames> family : List.of(S3_FIELD_NAMES, B2_FIELD_NAMES)) {
+            for (KeyFieldNames spelling : family.reversed()) {
+                findField(profile, Stream.of(spelling.id()))
+                        .ifPresent(id -> findField(profile, Stream.of(spelling.secret())).ifPresent(
                                 secret -> key.putAll(Map.of(family.getFirst().id(), id.getValue(),
                                         family.getFirst().secret(), secret.getValue()))));
             }
         }
         if (key.isEmpty()) {
-            throw incomplete(profile, subject);
+            throw incompleteKeyError(profile, subject);
         }
         // Only s3cmd calls it access_token. Among shell variables, that is the secret of some other service.
-        find(profile, Stream.of(TOKEN, "SessionToken", "aws_security_token"))
-                .or(() -> find(profile, Stream.of("access_token"))
+        findField(profile, Stream.of(TOKEN, "SessionToken", "aws_security_token"))
+                .or(() -> findField(profile, Stream.of("access_token"))
                         .filter(_ -> profile.fields().containsKey("access_key")))
                 .ifPresent(token -> key.put(TOKEN, token.getValue()));
         return key;
     }
 
-    private static CredentialsException incomplete(Profile profile, String subject) {
-        List<Map.Entry<String, String>> partners = spellings()
+    private static CredentialsException incompleteKeyError(Profile profile, String subject) {
+        List<Map.Entry<String, String>> partners = allFieldNames()
                 .flatMap(one -> Stream.of(Map.entry(one.id(), one.secret()), Map.entry(one.secret(), one.id())))
                 .toList();
-        String present = find(profile, partners.stream().map(Map.Entry::getKey)).orElseThrow().getKey();
-        String absent = partners.stream().filter(pair -> folded(pair.getKey()).equals(folded(present)))
+        String present = findField(profile, partners.stream().map(Map.Entry::getKey)).orElseThrow().getKey();
+        String absent = partners.stream().filter(pair -> normalise(pair.getKey()).equals(normalise(present)))
                 .min(Comparator.comparing(pair -> !pair.getKey().equals(present))).orElseThrow().getValue();
         return new CredentialsException("%s has \"%s\" but no \"%s\"%s; %s".formatted(subject, present, absent,
                 profile.name().matches("\\d*") ? "" : " under " + profile.name(), profile.remedy().formatted(absent)));
     }
 
     /** Returns the first of these fields that is not empty, ignoring letter case and separators. */
-    private static Optional<Map.Entry<String, String>> find(Profile profile, Stream<String> names) {
-        return names.map(CredentialsFile::folded).flatMap(name -> profile.fields().entrySet().stream()
-                .filter(field -> folded(field.getKey()).equals(name) && !field.getValue().isEmpty())).findFirst();
+    private static Optional<Map.Entry<String, String>> findField(Profile profile, Stream<String> names) {
+        return names.map(CredentialsFile::normalise).flatMap(name -> profile.fields().entrySet().stream()
+                .filter(field -> normalise(field.getKey()).equals(name) && !field.getValue().isEmpty())).findFirst();
     }
 
-    private static Map<String, String> folded(Profile profile) {
+    private static Map<String, String> normalise(Profile profile) {
         return profile.fields().entrySet().stream().filter(field -> !field.getValue().isEmpty())
-                .collect(Collectors.toMap(field -> folded(field.getKey()), Map.Entry::getValue, (_, later) -> later));
+                .collect(Collectors.toMap(field -> normalise(field.getKey()), Map.Entry::getValue, (_, later) -> later));
     }
 
-    private static String folded(String name) {
+    private static String normalise(String name) {
         return name.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "").replace(" ", "");
     }
 

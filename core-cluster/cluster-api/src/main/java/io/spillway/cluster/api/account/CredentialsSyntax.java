@@ -43,27 +43,27 @@ final class CredentialsSyntax {
 
     private CredentialsSyntax() {}
 
-    static List<Profile> profiles(String content, String subject) throws CredentialsException {
+    static List<Profile> parseProfiles(String content, String subject) throws CredentialsException {
         String text = content.replace("\ufeff", "").replace('\u00a0', ' ').strip();
         List<String> lines = text.lines().map(String::strip).filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .toList();
         if (String.join("", lines).matches("(?s)(\\[\\s*)?\\{.*")) {
-            return json(text, subject);
+            return parseJson(text, subject);
         }
         // A spreadsheet saves UTF-16 with tabs between the cells.
         List<String> rows = lines.isEmpty() || lines.getFirst().matches(".*[,;].*")
                 ? lines
                 : lines.stream().map(line -> line.replace('\t', ',')).toList();
-        return !rows.isEmpty() && CSV_HEAD.matcher(rows.getFirst()).matches() ? csv(rows) : ini(lines);
+        return !rows.isEmpty() && CSV_HEAD.matcher(rows.getFirst()).matches() ? parseCsv(rows) : parseIni(lines);
     }
 
     /** Parses INI lines, the assignments of a shell script, and the NAME: VALUE lines that a console shows. */
-    private static List<Profile> ini(List<String> lines) {
+    private static List<Profile> parseIni(List<String> lines) {
         String remedy = "add the line %s = ...";
         List<Profile> profiles = new ArrayList<>(List.of(new Profile("", remedy)));
         if (!lines.isEmpty() && lines.stream().limit(lines.size() - 1L).allMatch(line -> line.endsWith(";"))) {
             // It may be a value without a name, such as a connection string, which manuals break after each semicolon.
-            profiles.getFirst().fields().put("", bare(String.join("", lines)));
+            profiles.getFirst().fields().put("", stripQuotesAndComment(String.join("", lines)));
         }
         for (String line : lines) {
             Matcher section = SECTION.matcher(line);
@@ -76,13 +76,13 @@ final class CredentialsSyntax {
                 String name = field.group(1).strip();
                 String value = field.group(2).strip();
                 // People choose a proxy password themselves, so it may contain quotes and " #".
-                profiles.getLast().fields().put(name, name.equals("proxy_password") ? value : bare(value));
+                profiles.getLast().fields().put(name, name.equals("proxy_password") ? value : stripQuotesAndComment(value));
             }
         }
         return profiles;
     }
 
-    private static String bare(String value) {
+    private static String stripQuotesAndComment(String value) {
         Matcher quoted = QUOTED.matcher(value);
         return quoted.matches()
                 ? quoted.replaceFirst("$1$2$3")
@@ -90,11 +90,11 @@ final class CredentialsSyntax {
     }
 
     /** Each row is a profile, named after its user or else its number. */
-    private static List<Profile> csv(List<String> lines) {
-        List<String> columns = cells(lines.getFirst());
+    private static List<Profile> parseCsv(List<String> lines) {
+        List<String> columns = splitCells(lines.getFirst());
         List<Profile> profiles = new ArrayList<>();
         for (int row = 1; row < lines.size(); row++) {
-            List<String> cells = cells(lines.get(row));
+            List<String> cells = splitCells(lines.get(row));
             Profile profile = new Profile(
                     columns.getFirst().equalsIgnoreCase("User name") && !cells.isEmpty()
                             ? cells.getFirst()
@@ -108,14 +108,14 @@ final class CredentialsSyntax {
         return profiles;
     }
 
-    private static List<String> cells(String line) {
+    private static List<String> splitCells(String line) {
         return CELL.matcher(line + ",").results()
                 .map(cell -> cell.group(1) == null ? cell.group(2).strip() : cell.group(1).replace("\"\"", "\""))
                 .toList();
     }
 
     /** Each object is a profile, named after the field that holds it or else its number in a list. */
-    private static List<Profile> json(String text, String subject) throws CredentialsException {
+    private static List<Profile> parseJson(String text, String subject) throws CredentialsException {
         List<Profile> profiles = new ArrayList<>();
         Deque<Profile> open = new ArrayDeque<>();
         try (JsonParser json = JsonFactory.builder()

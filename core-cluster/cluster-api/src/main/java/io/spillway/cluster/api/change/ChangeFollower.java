@@ -35,11 +35,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChangeFollower<E> {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeFollower.class);
-    private static final int PAGE = 256;
+    private static final int PAGE_SIZE = 256;
     /** After this many deferrals in a row, one attempt at a time probes whether their cause has ended. */
     private static final int MAX_DEFERRALS = 8;
-    private static final long INTERVAL = Duration.ofMillis(200).toNanos();
-    private static final long MIN_POLL = Duration.ofMillis(10).toNanos();
+    private static final long MAX_POLL_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long MIN_POLL_NANOS = Duration.ofMillis(10).toNanos();
 
     private final ChangeLog log;
     private final String follower;
@@ -48,17 +48,17 @@ public final class ChangeFollower<E> {
     private final Limits limits;
     private final Ticker ticker;
     private final long started;
-    private final Map<String, Lane> lanes = new HashMap<>();
+    private final Map<String, KeyQueue> queuesByKey = new HashMap<>();
     /** The keys that have events but no running attempt. */
-    private final Queue<Lane> waiting = new PriorityQueue<>(Comparator.comparingLong(lane -> lane.due));
+    private final Queue<KeyQueue> waiting = new PriorityQueue<>(Comparator.comparingLong(queue -> queue.due));
     private final BlockingQueue<Runnable> completions = new LinkedBlockingQueue<>();
-    private long read;
-    private long acknowledged;
+    private long readPosition;
+    private long acknowledgedPosition;
     private long nextRead;
     private long nextProbe;
-    private long poll = MIN_POLL;
-    private int queued;
-    private int running;
+    private long pollNanos = MIN_POLL_NANOS;
+    private int queuedEvents;
+    private int runningAttempts;
     private int deferrals;
     private int probes;
     private String lastDeferred = "";
@@ -100,7 +100,7 @@ public final class ChangeFollower<E> {
     private record Queued<E>(long position, E event) {}
 
     /** The unfinished events of one key. */
-    private final class Lane {
+    private final class KeyQueue {
         final String key;
         final Deque<Queued<E>> events = new ArrayDeque<>(1);
         long due;
@@ -110,7 +110,7 @@ public final class ChangeFollower<E> {
         /** The key's events after this position were evicted from the window, and must be read again. */
         OptionalLong evictedAfter = OptionalLong.empty();
 
-        Lane(String key) {
+        KeyQueue(String key) {
             this.key = key;
         }
 
@@ -135,21 +135,21 @@ public final class ChangeFollower<E> {
     }
 
     /** Returns the change log's last reply if it has dropped this follower or does not know it. */
-    public Optional<Feed<Change>> end() {
+    public Optional<Feed<Change>> finalFeed() {
         return end;
     }
 
     /** Reads one page and delivers what is due, for a thread that serves many buckets. Returns whether it has read or finished anything. */
-    public boolean takeTurn(Duration longest) throws ObjectStoreException, InterruptedException {
+    public boolean deliverPage(Duration longest) throws ObjectStoreException, InterruptedException {
         if (!mayAttempt()) {
             return false;
         }
         long deadline = now() + longest.toNanos();
-        long before = read + acknowledged;
+        long before = readPosition + acknowledgedPosition;
         readAhead();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             startDue(threads);
-            while (running > 0) {
+            while (runningAttempts > 0) {
                 completions.take().run();
                 if (now() < deadline) {
                     startDue(threads);
@@ -157,7 +157,7 @@ public final class ChangeFollower<E> {
             }
         }
         checkpoint();
-        return read + acknowledged > before;
+        return readPosition + acknowledgedPosition > before;
     }
 
     /** Delivers events until the change log drops this follower. No attempt outlives the call. */
@@ -172,9 +172,9 @@ public final class ChangeFollower<E> {
                 startDue(threads);
                 if (now() >= nextCheckpoint) {
                     checkpoint();
-                    nextCheckpoint = now() + INTERVAL;
+                    nextCheckpoint = now() + MAX_POLL_NANOS;
                 }
-                for (Runnable done = completions.poll(poll, TimeUnit.NANOSECONDS); done != null; done = completions
+                for (Runnable done = completions.poll(pollNanos, TimeUnit.NANOSECONDS); done != null; done = completions
                         .poll()) {
                     done.run();
                 }
@@ -190,23 +190,23 @@ public final class ChangeFollower<E> {
     }
 
     private int pageSize() {
-        return Math.min(PAGE, limits.window.getAsInt() / 2);
+        return Math.min(PAGE_SIZE, limits.window.getAsInt() / 2);
     }
 
     private void readAhead() throws ObjectStoreException {
         int limit = pageSize();
-        if (queued + limit > limits.window.getAsInt()) {
-            poll = INTERVAL;
+        if (queuedEvents + limit > limits.window.getAsInt()) {
+            pollNanos = MAX_POLL_NANOS;
             return;
         }
-        List<Change> changes = read(read, limit);
+        List<Change> changes = read(readPosition, limit);
         for (Change change : changes) {
             receiver.select(change).ifPresent(event -> enqueue(change.slot().orElseThrow().key().value(),
                     new Queued<>(change.position(), event)));
-            read = change.position();
+            readPosition = change.position();
         }
-        poll = changes.size() == limit ? 0 : changes.isEmpty() ? Math.clamp(poll * 2, MIN_POLL, INTERVAL) : MIN_POLL;
-        nextRead = now() + poll;
+        pollNanos = changes.size() == limit ? 0 : changes.isEmpty() ? Math.clamp(pollNanos * 2, MIN_POLL_NANOS, MAX_POLL_NANOS) : MIN_POLL_NANOS;
+        nextRead = now() + pollNanos;
     }
 
     private List<Change> read(long after, int limit) throws ObjectStoreException {
@@ -220,26 +220,26 @@ public final class ChangeFollower<E> {
     }
 
     private void enqueue(String key, Queued<E> next) {
-        Lane lane = lanes.get(key);
-        if (lane == null) {
-            lane = new Lane(key);
-            lanes.put(lane.key, lane);
+        KeyQueue queue = queuesByKey.get(key);
+        if (queue == null) {
+            queue = new KeyQueue(key);
+            queuesByKey.put(queue.key, queue);
             // A new key is probed first: the cause, such as a target that is down, may not affect it.
-            schedule(lane, deferrals < MAX_DEFERRALS ? Duration.ZERO : Duration.ofDays(-1));
+            schedule(queue, deferrals < MAX_DEFERRALS ? Duration.ZERO : Duration.ofDays(-1));
         }
-        if (lane.evictedAfter.isEmpty()) {
-            lane.events.add(next);
-            queued++;
-            evict(lane);
+        if (queue.evictedAfter.isEmpty()) {
+            queue.events.add(next);
+            queuedEvents++;
+            evict(queue);
         }
     }
 
-    private void schedule(Lane lane, Duration delay) {
-        if (lane.events.isEmpty() && lane.evictedAfter.orElse(-1) >= read) {
-            lanes.remove(lane.key);
+    private void schedule(KeyQueue queue, Duration delay) {
+        if (queue.events.isEmpty() && queue.evictedAfter.orElse(-1) >= readPosition) {
+            queuesByKey.remove(queue.key);
         } else {
-            lane.due = now() + delay.toNanos();
-            waiting.add(lane);
+            queue.due = now() + delay.toNanos();
+            waiting.add(queue);
         }
     }
 
@@ -248,21 +248,21 @@ public final class ChangeFollower<E> {
     }
 
     private void startDue(ExecutorService threads) throws ObjectStoreException {
-        while (mayAttempt() && running < limits.inFlight && !waiting.isEmpty() && waiting.element().due <= now()) {
+        while (mayAttempt() && runningAttempts < limits.inFlight && !waiting.isEmpty() && waiting.element().due <= now()) {
             if (waiting.element().events.isEmpty()) {
                 reload(waiting.element());
                 schedule(waiting.remove(), Duration.ZERO);
                 continue;
             }
-            Lane lane = waiting.remove();
-            E event = lane.events.getFirst().event;
-            int failures = lane.failures;
-            running++;
+            KeyQueue queue = waiting.remove();
+            E event = queue.events.getFirst().event;
+            int failures = queue.failures;
+            runningAttempts++;
             probes = deferrals < MAX_DEFERRALS ? 1 : probes + 1;
             nextProbe = now() + limits.probe.after(probes).toNanos();
             threads.execute(() -> {
                 Verdict verdict = attempt(event, failures);
-                completions.add(() -> complete(lane, verdict));
+                completions.add(() -> complete(queue, verdict));
             });
         }
     }
@@ -278,68 +278,68 @@ public final class ChangeFollower<E> {
         return Verdict.DEFERRED;
     }
 
-    private void complete(Lane lane, Verdict verdict) {
-        running--;
+    private void complete(KeyQueue queue, Verdict verdict) {
+        runningAttempts--;
         if (verdict != Verdict.DEFERRED) {
             deferrals = 0;
-        } else if (!lane.key.equals(lastDeferred)) {
+        } else if (!queue.key.equals(lastDeferred)) {
             // One key that keeps failing is no sign of an outage.
             deferrals = Math.min(deferrals + 1, MAX_DEFERRALS);
-            lastDeferred = lane.key;
+            lastDeferred = queue.key;
         }
         if (verdict == Verdict.RETRY || verdict == Verdict.DEFERRED) {
-            schedule(lane,
+            schedule(queue,
                     verdict == Verdict.RETRY
-                            ? Backoff.STANDARD.after(++lane.failures)
-                            : limits.deferral.after(++lane.deferred));
+                            ? Backoff.STANDARD.after(++queue.failures)
+                            : limits.deferral.after(++queue.deferred));
         } else {
-            lane.events.removeFirst();
-            lane.failures = 0;
-            lane.deferred = 0;
-            queued--;
-            if (lane.events.isEmpty() && lane.evictedAfter.isEmpty()) {
-                lanes.remove(lane.key);
+            queue.events.removeFirst();
+            queue.failures = 0;
+            queue.deferred = 0;
+            queuedEvents--;
+            if (queue.events.isEmpty() && queue.evictedAfter.isEmpty()) {
+                queuesByKey.remove(queue.key);
             } else {
-                schedule(lane, Duration.ZERO);
+                schedule(queue, Duration.ZERO);
             }
         }
-        lane.failing = verdict != Verdict.DONE;
-        evict(lane);
+        queue.failing = verdict != Verdict.DONE;
+        evict(queue);
     }
 
     /** Keeps a failing key from filling the window. */
-    private void evict(Lane lane) {
-        while (lane.failing && lane.events.size() > 1 && queued > limits.window.getAsInt() / 4) {
-            lane.evictedAfter = OptionalLong.of(lane.events.removeLast().position - 1);
-            queued--;
+    private void evict(KeyQueue queue) {
+        while (queue.failing && queue.events.size() > 1 && queuedEvents > limits.window.getAsInt() / 4) {
+            queue.evictedAfter = OptionalLong.of(queue.events.removeLast().position - 1);
+            queuedEvents--;
         }
     }
 
-    private void reload(Lane lane) throws ObjectStoreException {
-        List<Change> changes = read(lane.evictedAfter.orElseThrow(), pageSize());
+    private void reload(KeyQueue queue) throws ObjectStoreException {
+        List<Change> changes = read(queue.evictedAfter.orElseThrow(), pageSize());
         List<Queued<E>> events = new ArrayList<>();
         for (Change change : changes) {
-            if (change.position() <= read
-                    && change.slot().filter(slot -> slot.key().value().equals(lane.key)).isPresent()) {
+            if (change.position() <= readPosition
+                    && change.slot().filter(slot -> slot.key().value().equals(queue.key)).isPresent()) {
                 receiver.select(change).ifPresent(event -> events.add(new Queued<>(change.position(), event)));
             }
         }
-        lane.events.addAll(events);
-        queued += events.size();
-        lane.evictedAfter = OptionalLong.of(changes.isEmpty() ? read : Math.min(read, changes.getLast().position()));
+        queue.events.addAll(events);
+        queuedEvents += events.size();
+        queue.evictedAfter = OptionalLong.of(changes.isEmpty() ? readPosition : Math.min(readPosition, changes.getLast().position()));
     }
 
     private void checkpoint() throws ObjectStoreException {
-        long finished = lanes.values().stream().mapToLong(Lane::finishedThrough).min().orElse(read);
-        if (finished > acknowledged && end.isEmpty()) {
+        long finished = queuesByKey.values().stream().mapToLong(KeyQueue::finishedThrough).min().orElse(readPosition);
+        if (finished > acknowledgedPosition && end.isEmpty()) {
             log.acknowledge(follower, bucket, finished);
-            acknowledged = finished;
+            acknowledgedPosition = finished;
         }
         // This read also notices a dropped follower while the window is full.
-        List<Change> oldest = lanes.isEmpty() && poll > 0 ? List.of() : read(finished, 1);
+        List<Change> oldest = queuesByKey.isEmpty() && pollNanos > 0 ? List.of() : read(finished, 1);
         backlog = oldest.isEmpty()
                 ? Backlog.NONE
-                : new Backlog(queued + log.page(bucket, Optional.empty(), 1).position() - read,
+                : new Backlog(queuedEvents + log.listVersions(bucket, Optional.empty(), 1).position() - readPosition,
                         oldest.getFirst().time());
     }
 }

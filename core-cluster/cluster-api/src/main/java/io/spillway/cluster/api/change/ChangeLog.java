@@ -19,7 +19,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
  * <p>A log is kept only for its followers, and is trimmed behind the slowest one. If it grows too large, the slowest
  * follower is dropped and has to start again.
  *
- * <p><b>For an initial sync,</b> call {@link #follow} first. Then, for each {@link #page}, apply exactly the changes up
+ * <p><b>For an initial sync,</b> call {@link #follow} first. Then, for each {@link #listVersions}, apply exactly the changes up
  * to the page's position, and then the page. That order brings no deleted object back.
  */
 public interface ChangeLog {
@@ -27,13 +27,13 @@ public interface ChangeLog {
     void follow(String follower, ContainerRef container) throws ObjectStoreException;
 
     /** Stops following a container, so that no more changes are kept for the follower. */
-    void leave(String follower, ContainerRef container) throws ObjectStoreException;
+    void unfollow(String follower, ContainerRef container) throws ObjectStoreException;
 
     /**
      * Lists, in a stable order, at most {@code limit} containers with unread changes for this follower. To serve all
      * fairly, continue after the last one.
      */
-    List<ContainerRef> pending(String follower, Optional<ContainerRef> after, int limit) throws ObjectStoreException;
+    List<ContainerRef> containersWithChanges(String follower, Optional<ContainerRef> after, int limit) throws ObjectStoreException;
 
     /** Returns, in order, at most {@code limit} changes after the last acknowledged one. */
     default Feed<Change> read(String follower, ContainerRef container, int limit) throws ObjectStoreException {
@@ -47,7 +47,7 @@ public interface ChangeLog {
     void acknowledge(String follower, ContainerRef container, long position) throws ObjectStoreException;
 
     /** Lists at most {@code limit} versions after a cursor, ordered by key and newest first. */
-    Page page(ContainerRef container, Optional<Mark> after, int limit) throws ObjectStoreException;
+    Page listVersions(ContainerRef container, Optional<Mark> after, int limit) throws ObjectStoreException;
 
     /** The result of reading a change log. */
     sealed interface Feed<T> {

@@ -14,7 +14,7 @@ public record Origin(String by, Way way, Optional<Request> request) {
     public static final Origin APPLIANCE = new Origin("spillway", Way.DIRECT);
 
     /** Begins the origin of a function's writes, {@code function:NAME:DEPTH}, and its name as a follower. */
-    public static final String FUNCTION = "function:";
+    public static final String FUNCTION_PREFIX = "function:";
 
     public Origin(String by, Way way) {
         this(by, way, Optional.empty());

@@ -12,14 +12,14 @@ public final class Digests {
     private Digests() {}
 
     public static MessageDigest sha256() {
-        return named("SHA-256");
+        return forAlgorithm("SHA-256");
     }
 
     public static MessageDigest md5() {
-        return named("MD5");
+        return forAlgorithm("MD5");
     }
 
-    public static MessageDigest named(String algorithm) {
+    public static MessageDigest forAlgorithm(String algorithm) {
         try {
             return MessageDigest.getInstance(algorithm);
         } catch (GeneralSecurityException e) {

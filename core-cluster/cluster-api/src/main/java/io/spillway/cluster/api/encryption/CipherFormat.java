@@ -18,7 +18,7 @@ public enum CipherFormat {
      * The plaintext bytes of a block, as in encrypted targets. Larger blocks would delay the JIT compiler, which counts
      * calls before it uses AES instructions.
      */
-    public static final int BLOCK = 16 << 10;
+    public static final int BLOCK_BYTES = 16 << 10;
 
     private final String number;
     private final FormatLevel level;
@@ -56,11 +56,11 @@ public enum CipherFormat {
     }
 
     public long storedLength(long plain) {
-        return plain + tagBytes * Math.ceilDiv(plain, BLOCK);
+        return plain + tagBytes * Math.ceilDiv(plain, BLOCK_BYTES);
     }
 
     /** Reverses {@link #storedLength}. For a length that ends inside a block, the result is up to a tag too low. */
     public long plainLength(long stored) {
-        return stored - tagBytes * Math.ceilDiv(stored, BLOCK + tagBytes);
+        return stored - tagBytes * Math.ceilDiv(stored, BLOCK_BYTES + tagBytes);
     }
 }

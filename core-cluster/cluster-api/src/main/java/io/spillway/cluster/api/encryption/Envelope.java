@@ -39,13 +39,13 @@ public record Envelope(CipherFormat format, Encryption encryption, KeyHolder hol
     }
 
     /** The lowest format level at which a site can store and decrypt an object. */
-    public static FormatLevel level(ObjectAttributes attributes) {
+    public static FormatLevel requiredLevel(ObjectAttributes attributes) {
         return of(attributes).map(envelope -> envelope.format.level()).orElse(FormatLevel.BASE);
     }
 
     /** The length of an object's stored bytes: its size and any authentication tags. */
     public static long storedSize(ObjectAttributes attributes, long size, List<Long> partSizes) {
-        return of(attributes).map(envelope -> size + envelope.bodies(size, partSizes).stream()
+        return of(attributes).map(envelope -> size + envelope.bodyLengths(size, partSizes).stream()
                 .mapToLong(body -> envelope.format.storedLength(body) - body).sum()).orElse(size);
     }
 
@@ -59,7 +59,7 @@ public record Envelope(CipherFormat format, Encryption encryption, KeyHolder hol
     }
 
     /** The lengths that were encrypted separately. A copy or an import keeps a part layout, but is one body. */
-    public List<Long> bodies(long size, List<Long> partSizes) {
+    public List<Long> bodyLengths(long size, List<Long> partSizes) {
         return nonces.isEmpty() ? List.of(size) : partSizes;
     }
 

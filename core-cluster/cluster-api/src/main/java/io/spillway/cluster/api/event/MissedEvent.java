@@ -8,5 +8,5 @@ import java.time.Instant;
  * @param what the event, or the number of events
  */
 public record MissedEvent(Instant time, String bucket, String what, String reason) {
-    public static final int KEPT = 100;
+    public static final int MAX_KEPT_PER_WEBHOOK = 100;
 }

@@ -9,7 +9,7 @@ import io.spillway.cluster.api.name.ObjectKey;
  *
  * @param kind the type of destination that the client named
  * @param arn the destination as the client wrote it
- * @param events names that {@link ObjectEvent#named} accepts
+ * @param events names that {@link ObjectEvent#matching} accepts
  */
 public record NotificationRule(String id, Kind kind, String arn, String webhook, List<String> events, String prefix,
         String suffix) {
@@ -24,15 +24,15 @@ public record NotificationRule(String id, Kind kind, String arn, String webhook,
 
     public boolean matches(ObjectEvent event, ObjectKey key) {
         return key.value().startsWith(prefix) && key.value().endsWith(suffix)
-                && events.stream().anyMatch(name -> ObjectEvent.named(name).contains(event));
+                && events.stream().anyMatch(name -> ObjectEvent.matching(name).contains(event));
     }
 
     /** Returns the name under which the webhook follows the bucket's change log. */
-    public String follower() {
-        return follower(webhook);
+    public String followerName() {
+        return followerName(webhook);
     }
 
-    public static String follower(String webhook) {
+    public static String followerName(String webhook) {
         return "webhook " + webhook;
     }
 }

@@ -20,7 +20,7 @@ public enum ObjectEvent {
     MOVED("LifecycleTransition");
 
     private static final String PREFIX = "s3:";
-    private static final String ALL = ":*";
+    private static final String WILDCARD_SUFFIX = ":*";
 
     private final String title;
 
@@ -29,12 +29,12 @@ public enum ObjectEvent {
     }
 
     /** Returns the name that a notification carries, such as {@code ObjectCreated:Put}. */
-    public String title() {
+    public String eventName() {
         return title;
     }
 
     /** Returns the events that a name such as {@code s3:ObjectCreated:*} matches; none if the name is unknown. */
-    public static List<ObjectEvent> named(String name) {
+    public static List<ObjectEvent> matching(String name) {
         if (!name.startsWith(PREFIX)) {
             return List.of();
         }
@@ -42,7 +42,7 @@ public enum ObjectEvent {
         // Earlier releases reported a form as a Put, so rules that name it keep getting forms.
         return Arrays.stream(values())
                 .filter(event -> event.title.equals(wanted) || (event == POST && PUT.title.equals(wanted))
-                        || (wanted.endsWith(ALL)
+                        || (wanted.endsWith(WILDCARD_SUFFIX)
                                 && event.title.startsWith(wanted.substring(0, wanted.length() - 1))))
                 .toList();
     }

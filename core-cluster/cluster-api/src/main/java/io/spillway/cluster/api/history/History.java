@@ -18,7 +18,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
  */
 public interface History {
     /** A shorter history takes effect only after this time, so that a mistake in a policy can be corrected. */
-    Duration SHORTENING = Duration.ofDays(1);
+    Duration SHORTENING_DELAY = Duration.ofDays(1);
     /** The most keys of one {@link #rollBack}; with the longest keys they still fit a log entry. */
     int MAX_KEYS = 100;
 
@@ -132,10 +132,10 @@ public interface History {
     void correctTimes(ContainerRef bucket) throws ObjectStoreException;
 
     /** Two moments between which the times of changes are estimates, because the clock was wrong. */
-    record Uncertain(Instant before, Instant after) {}
+    record UncertainPeriod(Instant before, Instant after) {}
 
     /** Returns the period of a wrong clock that makes a moment ambiguous, if there is one. */
-    Optional<Uncertain> uncertainty(ContainerRef bucket, Instant moment) throws ObjectStoreException;
+    Optional<UncertainPeriod> findUncertainPeriod(ContainerRef bucket, Instant moment) throws ObjectStoreException;
 
     /**
      * Checks, once a {@link Action#COPY} has noted the version that it will cover, that no client has written the key
@@ -179,22 +179,22 @@ public interface History {
     }
 
     /**
-     * Returns the stored waves of mass changes. Empty below format level 26, which {@link #noteWave} and
-     * {@link #settleWave} need.
+     * Returns the stored waves of mass changes. Empty below format level 26, which {@link #recordWave} and
+     * {@link #dismissWave} need.
      */
     Optional<Waves> waves(ContainerRef bucket) throws ObjectStoreException;
 
     /** Stores a wave of mass changes in place of the open one, unless its start has been dismissed. */
-    void noteWave(ContainerRef bucket, OpenWave wave) throws ObjectStoreException;
+    void recordWave(ContainerRef bucket, OpenWave wave) throws ObjectStoreException;
 
     /** Dismisses the open wave of mass changes, and all changes so far. */
-    void settleWave(ContainerRef bucket) throws ObjectStoreException;
+    void dismissWave(ContainerRef bucket) throws ObjectStoreException;
 
     /** Discards the history before a moment. Its versions are deleted within seconds. */
     void purge(ContainerRef bucket, Instant before) throws ObjectStoreException;
 
     /** Deleted buckets whose files still exist, the latest of a name first. */
-    List<ContainerEntry> deleted();
+    List<ContainerEntry> deletedBuckets();
 
     /**
      * Brings a deleted bucket back, empty and with its settings.

@@ -20,14 +20,14 @@ public interface ProtectionQueue {
      *
      * @param seeding whether versions from before it was turned on have yet to be queued
      * @param oldest the time of the oldest write that waits
-     * @param mark of the last logged change, for {@link #publish}
+     * @param mark of the last logged change, for {@link #publishRecoveryPoint}
      * @param recoveryPoint every write that was acknowledged before it can be restored; {@link Instant#MAX} if all can; empty until
      *        the first copy is complete, and while an older version has lost its copy
      */
     record Progress(boolean seeding, Optional<Instant> oldest, long mark, Optional<Instant> recoveryPoint) {}
 
     /** Queues a page of the versions that were written before protection was turned on. */
-    void seed(ContainerRef bucket) throws ObjectStoreException;
+    void queueExistingVersions(ContainerRef bucket) throws ObjectStoreException;
 
     /** Why a version is in the queue. Only those that wait hold the recovery point back. */
     enum Standing {
@@ -42,18 +42,18 @@ public interface ProtectionQueue {
     record Queued(Candidate version, Instant time) {}
 
     /** Lists queued versions in the order of their writes, from a time or after a version. */
-    List<Queued> page(ContainerRef bucket, Standing standing, Instant from, Optional<VersionId> after, int limit)
+    List<Queued> listQueued(ContainerRef bucket, Standing standing, Instant from, Optional<VersionId> after, int limit)
             throws ObjectStoreException;
 
     /** Changes the status of queued versions. A version that is set to waiting waits from now on. */
-    void mark(ContainerRef bucket, List<VersionId> versions, Standing standing) throws ObjectStoreException;
+    void setStanding(ContainerRef bucket, List<VersionId> versions, Standing standing) throws ObjectStoreException;
 
     /**
      * Publishes a recovery point. The target must hold a backup that was begun after {@code before} was read.
      *
      * @param time when {@code before} was read
      */
-    void publish(ContainerRef bucket, Progress before, Instant time) throws ObjectStoreException;
+    void publishRecoveryPoint(ContainerRef bucket, Progress before, Instant time) throws ObjectStoreException;
 
     /** Versions that entered the history together. */
     record Batch(long id, List<Candidate> versions) {}
@@ -62,13 +62,13 @@ public interface ProtectionQueue {
      * Returns the oldest history batch before a time that still has its local copies, and no version that awaits
      * protection.
      */
-    Optional<Batch> unreleased(ContainerRef bucket, Instant before) throws ObjectStoreException;
+    Optional<Batch> oldestUnreleasedBatch(ContainerRef bucket, Instant before) throws ObjectStoreException;
 
-    void released(ContainerRef bucket, long batch) throws ObjectStoreException;
+    void markReleased(ContainerRef bucket, long batch) throws ObjectStoreException;
 
     /**
      * Drops the protection copies of versions that are also local and have no open intent. The caller must have read
      * the local data. In a protected bucket the versions are queued again.
      */
-    void dropCopies(ContainerRef bucket, List<Generation> versions) throws ObjectStoreException;
+    void dropProtectionCopies(ContainerRef bucket, List<Generation> versions) throws ObjectStoreException;
 }

@@ -3,7 +3,7 @@ package io.spillway.cluster.api.job;
 public enum JobAction {
     PAUSE, RESUME, CANCEL;
 
-    public JobState goal() {
+    public JobState targetState() {
         return switch (this) {
             case PAUSE -> JobState.PAUSED;
             case RESUME -> JobState.RUNNING;

@@ -7,20 +7,20 @@ import java.util.TreeMap;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import org.slf4j.LoggerFactory;
 
 /** Rows of jobs that format 24 does not have. Below level 25 they stay in this node's memory, as they do when the directory is full or damaged. */
-public final class JobHistory implements KeptTexts {
+public final class JobHistory implements StateStore {
     /** The row prefix for a cancelled bucket move, whose own row is removed by the cancellation. */
     public static final String CANCELLED = "cancelled-job/";
 
-    private final KeptTexts stored;
+    private final StateStore stored;
     private final FormatLevels levels;
-    private final KeptTexts memory = new InMemoryTexts();
+    private final StateStore memory = new InMemoryStateStore();
     private volatile boolean unreadable;
 
-    public JobHistory(KeptTexts stored, FormatLevels levels) {
+    public JobHistory(StateStore stored, FormatLevels levels) {
         this.stored = stored;
         this.levels = levels;
     }
@@ -31,10 +31,10 @@ public final class JobHistory implements KeptTexts {
     }
 
     @Override
-    public Map<String, String> all(String prefix) {
-        Map<String, String> all = new TreeMap<>(memory.all(prefix));
+    public Map<String, String> list(String prefix) {
+        Map<String, String> all = new TreeMap<>(memory.list(prefix));
         try {
-            stored.all(prefix).forEach(all::putIfAbsent);
+            stored.list(prefix).forEach(all::putIfAbsent);
         } catch (RuntimeException e) {
             // Backups must not stop for a damaged row of their history.
             if (!unreadable) {
@@ -47,30 +47,30 @@ public final class JobHistory implements KeptTexts {
     }
 
     @Override
-    public void keep(String name, String text) throws ObjectStoreException {
+    public void save(String name, String text) throws ObjectStoreException {
         if (unreadable && (memory.find(name).isPresent() || stored.find(name).isEmpty())) {
-            memory.keep(name, text);
+            memory.save(name, text);
             return;
         }
         try {
             levels.require(FormatLevel.V25, "the history of jobs");
-            stored.keep(name, text);
-            memory.forget(name);
+            stored.save(name, text);
+            memory.delete(name);
         } catch (ObjectStoreException.UpgradeUnfinished | ObjectStoreException.InsufficientStorage
                 | ObjectStoreException.Damaged _) {
-            memory.keep(name, text);
+            memory.save(name, text);
         }
     }
 
     @Override
-    public void forget(String name) throws ObjectStoreException {
+    public void delete(String name) throws ObjectStoreException {
         try {
             if (stored.find(name).isPresent()) {
-                stored.forget(name);
+                stored.delete(name);
             }
         } catch (ObjectStoreException.InsufficientStorage | ObjectStoreException.Damaged _) {
             // The next job prunes the history again.
         }
-        memory.forget(name);
+        memory.delete(name);
     }
 }

@@ -19,12 +19,12 @@ import org.slf4j.LoggerFactory;
 public final class JobRun<J extends StoredJob<J>> {
     private static final Logger LOG = LoggerFactory.getLogger(JobRun.class);
     /** This many failures take about a minute of retries. */
-    private static final int STUCK_AFTER = 7;
+    private static final int FAILURES_UNTIL_STUCK = 7;
 
     private final JobRunner<J> runner;
     private final JobState state;
     private final Throttle throttle;
-    final AtomicReference<J> live;
+    final AtomicReference<J> liveJob;
     final Thread thread;
     /** The job's row as this node last wrote it. If the row differs, another leader has had the job. Guarded by the runner. */
     String row;
@@ -40,7 +40,7 @@ public final class JobRun<J extends StoredJob<J>> {
         this.runner = runner;
         this.state = job.state();
         this.throttle = new Throttle(runner.host().ticker());
-        this.live = new AtomicReference<>(job);
+        this.liveJob = new AtomicReference<>(job);
         this.row = row;
         // A read from a hung disk or share would block the carrier of a virtual thread.
         this.thread = Thread.ofPlatform().daemon().name(name).unstarted(this::run);
@@ -48,7 +48,7 @@ public final class JobRun<J extends StoredJob<J>> {
 
     /** The job, with the progress that was reported since its last checkpoint. */
     public J job() {
-        return Objects.requireNonNull(live.get());
+        return Objects.requireNonNull(liveJob.get());
     }
 
     /** The state for which the run was started. */
@@ -63,7 +63,7 @@ public final class JobRun<J extends StoredJob<J>> {
 
     /** Shows progress without storing it. */
     public void report(UnaryOperator<J> change) {
-        live.updateAndGet(change);
+        liveJob.updateAndGet(change);
     }
 
     /**
@@ -77,7 +77,7 @@ public final class JobRun<J extends StoredJob<J>> {
     }
 
     /** Shows why the job makes no progress, and whether that needs an operator. */
-    public void waitFor(String reason, boolean isStuck) {
+    public void reportWait(String reason, boolean isStuck) {
         waitingFor = Optional.of(reason);
         stuck = isStuck;
     }
@@ -90,12 +90,12 @@ public final class JobRun<J extends StoredJob<J>> {
         return stuck;
     }
 
-    public int failures() {
+    public int consecutiveFailures() {
         return failures.get();
     }
 
     /** Ends a wait within a long step. The backoff starts again only if the step has {@code advanced} its checkpoint. */
-    public void continues(boolean advanced) {
+    public void clearWait(boolean advanced) {
         waitingFor = Optional.empty();
         if (advanced) {
             failures.set(0);
@@ -104,37 +104,37 @@ public final class JobRun<J extends StoredJob<J>> {
 
     private void run() {
         try {
-            PeriodicTask.Work step = runner.begin(this);
+            PeriodicTask.Work step = runner.beginRun(this);
             while (!throttle.isStopped()) {
                 try {
                     step.run();
-                    continues(true);
+                    clearWait(true);
                 } catch (Throwable e) {
-                    throttle.check();
-                    failed(e instanceof Exception known ? known : new IllegalStateException(e));
+                    throttle.throwIfStopped();
+                    handleFailure(e instanceof Exception known ? known : new IllegalStateException(e));
                 }
             }
         } catch (CancellationException | ObjectStoreException e) {
             LOG.debug("{} continues from its last checkpoint, if it is still open: {}", thread.getName(),
                     e.getMessage());
         } finally {
-            runner.ended(this);
+            runner.onRunEnded(this);
         }
     }
 
-    private void failed(Exception e) throws ObjectStoreException {
+    private void handleFailure(Exception e) throws ObjectStoreException {
         boolean internal = e instanceof RuntimeException && !(e instanceof UncheckedIOException);
         String cause = internal
                 ? "internal error, see the appliance's log: " + e
                 : Objects.requireNonNullElse(e.getMessage(), e.toString());
-        boolean retries = runner.retries(this, e);
+        boolean retries = runner.shouldRetry(this, e);
         LOG.atWarn().setCause(internal ? e : null).log("{} {}: {}", thread.getName(), retries ? "will retry" : "failed",
                 cause);
         if (retries) {
-            waitFor(cause, failures.incrementAndGet() >= STUCK_AFTER);
+            reportWait(cause, failures.incrementAndGet() >= FAILURES_UNTIL_STUCK);
             throttle.sleep(Backoff.STANDARD.after(failures.get()));
         } else {
-            checkpoint(job -> job.in(JobState.FAILED, Optional.of(cause)));
+            checkpoint(job -> job.withState(JobState.FAILED, Optional.of(cause)));
         }
     }
 }

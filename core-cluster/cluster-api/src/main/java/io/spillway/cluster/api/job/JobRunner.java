@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.UnreadableRowException;
@@ -34,39 +34,39 @@ import org.slf4j.LoggerFactory;
 public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
     /** More open jobs than this suggest a runaway script. */
-    protected static final int MAX_OPEN = 20;
-    private static final Duration PLAN_KEPT = Duration.ofDays(1);
+    protected static final int MAX_OPEN_JOBS = 20;
+    private static final Duration PLAN_RETENTION = Duration.ofDays(1);
     /** How soon a new leader resumes the jobs. */
-    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     /**
      * The number of polls that an idle leader skips. It still reads occasionally, in case it has missed a change of
      * leader.
      */
-    private static final int IDLE_LOOKS = 30;
-    private static final Duration CLOSING = Duration.ofSeconds(4);
+    private static final int IDLE_POLLS_SKIPPED = 30;
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(4);
 
-    private final String noun;
+    private final String jobNoun;
     private final String prefix;
     private final RowCodec<J> codec;
-    private final int history;
+    private final int maxFinishedJobs;
     private final Host host;
     private final Map<String, JobRun<J>> runs = new ConcurrentHashMap<>();
     private volatile Optional<PeriodicTask> timer = Optional.empty();
-    private int idleLooks;
+    private int pollsToSkip;
 
     /** The node that a runner is on. */
-    public record Host(KeptTexts texts, BooleanSupplier leads, InstantSource clock, Ticker ticker) {
-        public Host(KeptTexts texts, BooleanSupplier leads, InstantSource clock) {
+    public record Host(StateStore texts, BooleanSupplier leads, InstantSource clock, Ticker ticker) {
+        public Host(StateStore texts, BooleanSupplier leads, InstantSource clock) {
             this(texts, leads, clock, Ticker.SYSTEM);
         }
     }
 
-    /** A job's row is named by the prefix and its ID. The {@code history} is the number of finished jobs to keep. */
-    protected JobRunner(String noun, RowCodec<J> codec, int history, Host host) {
-        this.noun = noun;
+    /** A job's row is named by the prefix and its ID. The {@code maxFinishedJobs} is the number of finished jobs to keep. */
+    protected JobRunner(String jobNoun, RowCodec<J> codec, int maxFinishedJobs, Host host) {
+        this.jobNoun = jobNoun;
         this.prefix = codec.prefix();
         this.codec = codec;
-        this.history = history;
+        this.maxFinishedJobs = maxFinishedJobs;
         this.host = host;
     }
 
@@ -79,48 +79,48 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
     }
 
     /** The step that a run repeats until it stops. Whatever a step does after a checkpoint may be done again. */
-    protected abstract PeriodicTask.Work steps(JobRun<J> run);
+    protected abstract PeriodicTask.Work createStep(JobRun<J> run);
 
     /** Whether a failed step is repeated with backoff. Otherwise the job fails. */
-    protected boolean retries(JobRun<J> run, Exception failure) {
+    protected boolean shouldRetry(JobRun<J> run, Exception failure) {
         return true;
     }
 
     /** Whether a job may start beside the current {@link #runs}. */
-    protected boolean admits(J job) {
+    protected boolean mayStart(J job) {
         return true;
     }
 
     /** Whether a run that is stopped now is also interrupted. */
-    protected boolean interrupts() {
+    protected boolean interruptsOnStop() {
         return false;
     }
 
     /** Called for each run every second, after each change by an operator, and at its end. */
-    protected void watch(JobRun<J> run) {}
+    protected void monitorRun(JobRun<J> run) {}
 
     protected Optional<String> waitingFor(JobRun<J> run) {
         return run.waitingFor();
     }
 
     /** The state to which an action leads; empty if the job does not accept it. */
-    public Optional<JobState> outcome(J job, JobAction action) {
-        return Optional.of(action.goal()).filter(_ -> action.appliesTo(job.state()));
+    public Optional<JobState> stateAfter(J job, JobAction action) {
+        return Optional.of(action.targetState()).filter(_ -> action.appliesTo(job.state()));
     }
 
-    /** Why an active job that is not {@linkplain #admits admitted} has no run. */
-    protected Optional<String> queued() {
-        return Optional.of("it is queued behind other " + noun + "s");
+    /** Why an active job that is not {@linkplain #mayStart admitted} has no run. */
+    protected Optional<String> queuedReason() {
+        return Optional.of("it is queued behind other " + jobNoun + "s");
     }
 
     /** How long {@link #close} waits for the runs. */
-    protected Duration closing() {
-        return CLOSING;
+    protected Duration closeTimeout() {
+        return CLOSE_TIMEOUT;
     }
 
     /** All rows, by ID. A kind overrides this and {@link #row} if its jobs can exist without a stored row. */
     protected Map<String, String> rows() {
-        return host.texts.all(prefix).entrySet().stream()
+        return host.texts.list(prefix).entrySet().stream()
                 .collect(Collectors.toMap(row -> row.getKey().substring(prefix.length()), Map.Entry::getValue));
     }
 
@@ -142,7 +142,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
 
     /** Returns the jobs, newest first, except those that are {@link #unreadable}. */
     public final List<J> list() {
-        return readAll((_, _) -> {}).stream().map(this::live)
+        return readAll((_, _) -> {}).stream().map(this::withLiveProgress)
                 .sorted(Comparator.<J, Instant>comparing(StoredJob::begun).thenComparing(StoredJob::id).reversed())
                 .toList();
     }
@@ -170,7 +170,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
     /** Deletes an unreadable job at an operator's request. */
     public final synchronized void deleteUnreadable(String id) throws JobRefusedException, ObjectStoreException {
         if (!unreadable().containsKey(id)) {
-            throw new JobRefusedException(noun + " " + id + " has no unreadable row; see: spillway job list");
+            throw new JobRefusedException(jobNoun + " " + id + " has no unreadable row; see: spillway job list");
         }
         remove(id);
         schedule();
@@ -178,29 +178,29 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
 
     /** @throws UnreadableRowException if the job exists, but its row cannot be decoded */
     public final Optional<J> find(String id) {
-        return row(id).map(row -> live(read(id, row)));
+        return row(id).map(row -> withLiveProgress(read(id, row)));
     }
 
     /** Returns whether a job's steps keep failing, or the job needs an operator to continue. */
     public final boolean isBlocked(String id) {
         JobRun<J> run = runs.get(id);
-        return run != null && run.waitingFor().isPresent() && (run.isStuck() || run.failures() > 0);
+        return run != null && run.waitingFor().isPresent() && (run.isStuck() || run.consecutiveFailures() > 0);
     }
 
-    private J live(J job) {
+    private J withLiveProgress(J job) {
         JobRun<J> run = runs.get(job.id());
         if (run != null && !run.throttle().isStopped() && run.state() == job.state()) {
-            return run.job().in(job.state(), waitingFor(run));
+            return run.job().withState(job.state(), waitingFor(run));
         }
-        return run == null && job.state().isActive() && !admits(job)
-                ? job.in(job.state(), queued())
+        return run == null && job.state().isActive() && !mayStart(job)
+                ? job.withState(job.state(), queuedReason())
                 : job;
     }
 
     /** The job as of its last checkpoint. */
-    protected final J stored(String id) throws JobRefusedException {
+    protected final J loadJob(String id) throws JobRefusedException {
         String row = row(id).orElseThrow(
-                () -> new JobRefusedException("there is no " + noun + " " + id + "; spillway job list shows them"));
+                () -> new JobRefusedException("there is no " + jobNoun + " " + id + "; spillway job list shows them"));
         try {
             return read(id, row);
         } catch (UnreadableRowException e) {
@@ -209,18 +209,18 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
     }
 
     public synchronized J control(String id, JobAction action) throws JobRefusedException, ObjectStoreException {
-        J before = stored(id);
-        JobState next = outcome(before, action)
+        J before = loadJob(id);
+        JobState next = stateAfter(before, action)
                 .orElseThrow(() -> refusal(before, action));
-        return update(id, job -> job.in(next, before.problem().filter(_ -> before.state() == JobState.FAILED)));
+        return update(id, job -> job.withState(next, before.problem().filter(_ -> before.state() == JobState.FAILED)));
     }
 
     protected final JobRefusedException refusal(J job, JobAction action) {
-        return refusal(job, action == JobAction.RESUME ? "resumed" : action.goal().label());
+        return refusal(job, action == JobAction.RESUME ? "resumed" : action.targetState().label());
     }
 
     protected final JobRefusedException refusal(J job, String verb) {
-        return new JobRefusedException(noun + " " + job.id() + " cannot be " + verb + ": it is " + job.state().label());
+        return new JobRefusedException(jobNoun + " " + job.id() + " cannot be " + verb + ": it is " + job.state().label());
     }
 
     /**
@@ -235,13 +235,13 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         int over = 0;
         int plans = 0;
         for (J old : list()) {
-            if ((old.state().isOver() && ++over >= history) || (old.state() == JobState.READY
-                    && (++plans > MAX_OPEN || old.begun().plus(PLAN_KEPT).isBefore(host.clock.instant())))) {
+            if ((old.state().isOver() && ++over >= maxFinishedJobs) || (old.state() == JobState.READY
+                    && (++plans > MAX_OPEN_JOBS || old.begun().plus(PLAN_RETENTION).isBefore(host.clock.instant())))) {
                 remove(old.id());
             }
         }
         if (list().stream().filter(old -> !old.state().isOver()).count() >= maxOpen) {
-            throw new JobRefusedException(maxOpen + " " + noun + "s are not finished; cancel some, or wait");
+            throw new JobRefusedException(maxOpen + " " + jobNoun + "s are not finished; cancel some, or wait");
         }
         String _ = store(job);
         schedule();
@@ -251,46 +251,46 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
     /** Changes a job from outside its run. */
     protected final synchronized J update(String id, UnaryOperator<J> change)
             throws JobRefusedException, ObjectStoreException {
-        Optional<JobRun<J>> own = Optional.ofNullable(runs.get(id)).filter(this::owns);
-        String row = store(change.apply(stored(id)));
+        Optional<JobRun<J>> own = Optional.ofNullable(runs.get(id)).filter(this::ownsRun);
+        String row = store(change.apply(loadJob(id)));
         own.ifPresent(run -> {
             run.row = row;
             run.report(change);
         });
         schedule();
-        return live(read(id, row));
+        return withLiveProgress(read(id, row));
     }
 
     /** Stores a job, and returns its encoded row. */
     protected String store(J job) throws ObjectStoreException {
         // Even a write that fails may have been applied.
-        idleLooks = 0;
+        pollsToSkip = 0;
         String row = write(job);
-        host.texts.keep(prefix + job.id(), row);
+        host.texts.save(prefix + job.id(), row);
         return row;
     }
 
     protected void remove(String id) throws ObjectStoreException {
-        host.texts.forget(prefix + id);
+        host.texts.delete(prefix + id);
     }
 
-    private boolean owns(JobRun<J> run) {
+    private boolean ownsRun(JobRun<J> run) {
         return host.leads.getAsBoolean() && row(run.job().id()).equals(Optional.of(run.row));
     }
 
     final synchronized void checkpoint(JobRun<J> run, JobRun.Change<J> change) throws ObjectStoreException {
-        if (!owns(run)) {
+        if (!ownsRun(run)) {
             run.throttle().stop();
             throw new CancellationException("the job no longer runs on this node");
         }
         J before = read(run.job().id(), run.row);
-        J next = change.apply(run.job().in(run.state()));
+        J next = change.apply(run.job().withState(run.state()));
         if (run.throttle().isStopped() || before.state() != run.state()) {
             // Progress that belongs to the next state would mislead the run that continues in this one.
-            next = next.state() == run.state() ? next.in(before.state(), before.problem()) : before;
+            next = next.state() == run.state() ? next.withState(before.state(), before.problem()) : before;
         }
         run.row = store(next);
-        run.live.set(next);
+        run.liveJob.set(next);
         if (next.state() != run.state()) {
             run.throttle().stop();
         }
@@ -299,15 +299,15 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
     /** Starts running jobs. It may be called again, also after {@link #close}. */
     public synchronized void start() {
         if (timer.isEmpty()) {
-            idleLooks = 0;
-            timer = Optional.of(PeriodicTask.of(noun + " jobs", LOOK_EVERY, this::look).startNow());
+            pollsToSkip = 0;
+            timer = Optional.of(PeriodicTask.of(jobNoun + " jobs", POLL_INTERVAL, this::poll).startNow());
         }
     }
 
-    private synchronized void look() {
-        if (idleLooks-- <= 0 || !host.leads.getAsBoolean()) {
+    private synchronized void poll() {
+        if (pollsToSkip-- <= 0 || !host.leads.getAsBoolean()) {
             // A damaged row is then reported every half minute.
-            idleLooks = IDLE_LOOKS;
+            pollsToSkip = IDLE_POLLS_SKIPPED;
             schedule();
         }
     }
@@ -316,24 +316,24 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
     protected final synchronized void schedule() {
         boolean leads = isStarted() && host.leads.getAsBoolean();
         for (JobRun<J> run : runs.values()) {
-            if (!leads || !owns(run) || read(run.job().id(), run.row).state() != run.state()) {
+            if (!leads || !ownsRun(run) || read(run.job().id(), run.row).state() != run.state()) {
                 run.throttle().stop();
             }
             // The interrupt is repeated at each poll, because a call to the store may consume it.
-            if (run.throttle().isStopped() && interrupts()) {
+            if (run.throttle().isStopped() && interruptsOnStop()) {
                 run.thread.interrupt();
             }
-            watch(run);
+            monitorRun(run);
         }
         List<J> active = leads ? list().reversed().stream().filter(job -> job.state().isActive()).toList() : List.of();
-        idleLooks = leads && active.isEmpty() && runs.isEmpty() ? IDLE_LOOKS : 0;
+        pollsToSkip = leads && active.isEmpty() && runs.isEmpty() ? IDLE_POLLS_SKIPPED : 0;
         for (J job : active) {
-            if (!runs.containsKey(job.id()) && admits(job)) {
+            if (!runs.containsKey(job.id()) && mayStart(job)) {
                 row(job.id()).filter(row -> read(job.id(), row).state().isActive())
                         .ifPresent(row -> {
-                            var run = new JobRun<>(this, read(job.id(), row), row, noun + " " + job.id());
+                            var run = new JobRun<>(this, read(job.id(), row), row, jobNoun + " " + job.id());
                             runs.put(job.id(), run);
-                            watch(run);
+                            monitorRun(run);
                             run.thread.start();
                         });
             }
@@ -341,17 +341,17 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
     }
 
     /** The lock lets the method that has added the job store its other rows first. */
-    final synchronized PeriodicTask.Work begin(JobRun<J> run) {
-        return steps(run);
+    final synchronized PeriodicTask.Work beginRun(JobRun<J> run) {
+        return createStep(run);
     }
 
-    final synchronized void ended(JobRun<J> run) {
+    final synchronized void onRunEnded(JobRun<J> run) {
         boolean orderly = run.throttle().isStopped();
         boolean _ = Thread.interrupted();
         run.throttle().stop();
         runs.remove(run.job().id());
         notifyAll();
-        watch(run);
+        monitorRun(run);
         // Any other run starts again at the next poll, so that it cannot spin.
         if (orderly) {
             schedule();
@@ -364,7 +364,7 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         timer.ifPresent(PeriodicTask::close);
         timer = Optional.empty();
         schedule();
-        long end = System.nanoTime() + closing().toNanos();
+        long end = System.nanoTime() + closeTimeout().toNanos();
         try {
             while (!runs.isEmpty() && end - System.nanoTime() > 0) {
                 TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
@@ -372,6 +372,6 @@ public abstract class JobRunner<J extends StoredJob<J>> implements AutoCloseable
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        runs.keySet().forEach(id -> LOG.info("{} {} was interrupted, and will continue from its last checkpoint", noun, id));
+        runs.keySet().forEach(id -> LOG.info("{} {} was interrupted, and will continue from its last checkpoint", jobNoun, id));
     }
 }

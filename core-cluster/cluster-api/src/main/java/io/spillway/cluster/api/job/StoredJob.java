@@ -14,9 +14,9 @@ public interface StoredJob<J extends StoredJob<J>> {
     /** Returns why the job has failed, or what it waits for. */
     Optional<String> problem();
 
-    J in(JobState next, Optional<String> why);
+    J withState(JobState next, Optional<String> why);
 
-    default J in(JobState next) {
-        return in(next, Optional.empty());
+    default J withState(JobState next) {
+        return withState(next, Optional.empty());
     }
 }

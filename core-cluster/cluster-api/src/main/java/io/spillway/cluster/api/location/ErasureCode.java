@@ -6,7 +6,7 @@ package io.spillway.cluster.api.location;
  */
 public record ErasureCode(int data, int parity) {
     /** A cell is one checksum block, so that the object's checksums are also those of the data fragments. */
-    public static final int CELL = 256 << 10;
+    public static final int CELL_BYTES = 256 << 10;
     /** Each reader and writer holds a stripe in memory, and a repair reads as many fragments. */
     public static final int MAX_DATA = 16;
     public static final int MAX_PARITY = 4;
@@ -25,19 +25,19 @@ public record ErasureCode(int data, int parity) {
 
     /** The object bytes in a full stripe. */
     public int stripeBytes() {
-        return data * CELL;
+        return data * CELL_BYTES;
     }
 
     /** The length of one fragment of a metachunk of the given length. */
     public int fragmentLength(long length, int fragment) {
         int fullStripes = (int) (length / stripeBytes());
-        return fullStripes * CELL + cellLength(length, fullStripes, fragment);
+        return fullStripes * CELL_BYTES + cellLength(length, fullStripes, fragment);
     }
 
     /** Returns the length of one cell, which is zero beyond the end of the metachunk. */
     public int cellLength(long length, int stripe, int fragment) {
-        return Math.clamp(length - (long) stripe * stripeBytes() - (fragment < data ? (long) fragment * CELL : 0), 0,
-                CELL);
+        return Math.clamp(length - (long) stripe * stripeBytes() - (fragment < data ? (long) fragment * CELL_BYTES : 0), 0,
+                CELL_BYTES);
     }
 
     @Override

@@ -40,13 +40,13 @@ public sealed interface Location {
             return replicas.getFirst().fragment().map(Fragment::code);
         }
 
-        public int needed() {
+        public int filesNeededToRead() {
             return code().map(ErasureCode::data).orElse(1);
         }
 
         /** Whether the files that pass the test are enough to read the metachunk. */
         public boolean survivesOn(Predicate<ChunkReplica> available) {
-            return replicas.stream().filter(ChunkReplica::isMade).filter(available).count() >= needed();
+            return replicas.stream().filter(ChunkReplica::isMade).filter(available).count() >= filesNeededToRead();
         }
     }
 
@@ -83,12 +83,12 @@ public sealed interface Location {
             this(chunk, node, volume, Optional.empty());
         }
 
-        public ChunkReplica as(Fragment role) {
+        public ChunkReplica asFragment(Fragment role) {
             return new ChunkReplica(chunk, node, volume, Optional.of(role));
         }
 
         /** Returns the chunk file without its fragment role, as garbage notes and lists of open reads name it. */
-        public ChunkReplica file() {
+        public ChunkReplica withoutFragment() {
             return fragment.isEmpty() ? this : new ChunkReplica(chunk, node, volume);
         }
 
@@ -114,7 +114,7 @@ public sealed interface Location {
     /** The id of a chunk: 32 lower-case hex digits, never used twice. The chunk file's name is made of it. */
     record ChunkId(String value) {
         public ChunkId {
-            HexId.require("chunk id", value, 32);
+            HexId.requireValid("chunk id", value, 32);
         }
 
         @Override

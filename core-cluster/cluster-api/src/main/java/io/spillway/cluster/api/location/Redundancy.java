@@ -28,7 +28,7 @@ public record Redundancy(int volumes, int nodes, int crowd) {
 
     /** Returns the redundancy that these files give one metachunk. Missing files do not count. */
     public static Redundancy of(List<ChunkReplica> files) {
-        return of(files.isEmpty() ? 1 : new Location.Local(files).needed(),
+        return of(files.isEmpty() ? 1 : new Location.Local(files).filesNeededToRead(),
                 files.stream().filter(ChunkReplica::isMade).map(ChunkReplica::node).toList());
     }
 }

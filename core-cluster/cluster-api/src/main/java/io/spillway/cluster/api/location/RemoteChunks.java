@@ -68,7 +68,7 @@ public interface RemoteChunks {
             ObjectStoreException.Damaged damage) {}
 
     /** Reads neighbours in one pack by one request, which ends with this metachunk. */
-    default Span upTo(RemoteCopy last) {
+    default Span openSpanUpTo(RemoteCopy last) {
         return this::open;
     }
 
@@ -109,7 +109,7 @@ public interface RemoteChunks {
          * Rewinds over the last bytes, which are corrupt, and continues from a mirror. Returns false if there is none;
          * the caller must then stop reading.
          */
-        default boolean again(long bytes) throws ObjectStoreException {
+        default boolean retryFromMirror(long bytes) throws ObjectStoreException {
             return false;
         }
 

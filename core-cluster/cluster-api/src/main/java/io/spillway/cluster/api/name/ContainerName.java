@@ -11,7 +11,7 @@ import io.spillway.policy.scope.QualifiedName;
  * @see <a href="https://docs.aws.amazon.com/AmazonS3/latest/userguide/bucketnamingrules.html">Bucket naming rules</a>
  */
 public record ContainerName(String value) implements Comparable<ContainerName> {
-    private static final Pattern LEGAL = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
+    private static final Pattern VALID_NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
     private static final Pattern PREFIX = Pattern.compile(QualifiedName.PREFIX);
     private static final Pattern IPV4 = Pattern.compile("[0-9]+(\\.[0-9]+){3}");
 
@@ -30,7 +30,7 @@ public record ContainerName(String value) implements Comparable<ContainerName> {
 
     /** Whether a client may send this name. It has no prefix, so it cannot select a namespace. */
     public static boolean isLegal(String value) {
-        return LEGAL.matcher(value).matches() && !value.contains("..") && !IPV4.matcher(value).matches();
+        return VALID_NAME.matcher(value).matches() && !value.contains("..") && !IPV4.matcher(value).matches();
     }
 
     @Override
@@ -48,12 +48,12 @@ public record ContainerName(String value) implements Comparable<ContainerName> {
     }
 
     /** Returns the name without its namespace prefix, as clients know it. */
-    public String local() {
+    public String localName() {
         return QualifiedName.local(value);
     }
 
     /** The bucket of the same local name in a namespace. */
-    public ContainerName in(NamespaceName namespace) {
-        return namespace.contains(value) ? this : namespace.bucket(local());
+    public ContainerName inNamespace(NamespaceName namespace) {
+        return namespace.contains(value) ? this : namespace.bucket(localName());
     }
 }

@@ -20,7 +20,7 @@ public final class HexId {
      *
      * @param kind the kind of ID, for the message
      */
-    public static void require(String kind, String value, int digits) {
+    public static void requireValid(String kind, String value, int digits) {
         boolean legal = value.length() == digits;
         // A lookup table avoids branches that the processor cannot predict for random digits, and IDs are read by the
         // million.
@@ -37,7 +37,7 @@ public final class HexId {
     /**
      * Returns 32 digits: the time, so that IDs of the same period are adjacent in an index, and then 80 random bits.
      */
-    public static String inOrderOfTime(long epochMilli, RandomGenerator random) {
+    public static String timeOrdered(long epochMilli, RandomGenerator random) {
         HexFormat hex = HexFormat.of();
         return hex.toHexDigits(epochMilli, TIME_DIGITS) + hex.toHexDigits((short) random.nextInt())
                 + hex.toHexDigits(random.nextLong());

@@ -8,12 +8,12 @@ import io.spillway.policy.scope.QualifiedName;
 public record NamespaceName(String value) {
     /** A regular expression for the optional prefix of a qualified name. */
     public static final String PREFIX = QualifiedName.PREFIX;
-    private static final Pattern LEGAL = Pattern.compile(QualifiedName.NAMESPACE);
+    private static final Pattern VALID_NAME = Pattern.compile(QualifiedName.NAMESPACE);
     /** The default namespace always exists, and takes its settings from the configuration. */
     public static final NamespaceName DEFAULT = new NamespaceName("default");
 
     public NamespaceName {
-        if (!LEGAL.matcher(value).matches()) {
+        if (!VALID_NAME.matcher(value).matches()) {
             throw new IllegalArgumentException("namespace name \"" + value
                     + "\" is not legal: use 1 to 32 of a-z 0-9 - and begin with a letter or digit");
         }

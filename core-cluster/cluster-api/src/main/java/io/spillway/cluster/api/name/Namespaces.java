@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 @FunctionalInterface
 public interface Namespaces {
     /** Each namespace can have a site pairing, with its own connections and series of metrics. */
-    int MAX = 64;
+    int MAX_NAMESPACES = 64;
     Namespaces NONE = Map::of;
 
     /** Returns the namespaces, ordered by name. */

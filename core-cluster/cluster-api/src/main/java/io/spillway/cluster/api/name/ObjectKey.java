@@ -13,7 +13,7 @@ import java.util.Arrays;
 public record ObjectKey(String value) implements Comparable<ObjectKey> {
     /** The limit of S3, counted in UTF-8 bytes. */
     public static final int MAX_BYTES = 1024;
-    private static final char REPLACED = '\uFFFD';
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
 
     public ObjectKey {
         int length = encode(value).length;
@@ -30,9 +30,9 @@ public record ObjectKey(String value) implements Comparable<ObjectKey> {
 
     /** The key that these UTF-8 bytes spell; malformed UTF-8 is an {@link IllegalArgumentException}. */
     public static ObjectKey fromUtf8(byte[] bytes) {
-        String usual = new String(bytes, StandardCharsets.UTF_8);
-        if (usual.indexOf(REPLACED) < 0) {
-            return new ObjectKey(usual);
+        String lenient = new String(bytes, StandardCharsets.UTF_8);
+        if (lenient.indexOf(REPLACEMENT_CHARACTER) < 0) {
+            return new ObjectKey(lenient);
         }
         try {
             return new ObjectKey(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
@@ -56,13 +56,13 @@ public record ObjectKey(String value) implements Comparable<ObjectKey> {
      * strict encoder decides.
      */
     private static byte[] encode(String value) {
-        byte[] usual = value.getBytes(StandardCharsets.UTF_8);
+        byte[] lenient = value.getBytes(StandardCharsets.UTF_8);
         int at = 0;
-        while (at < usual.length && usual[at] != '?') {
+        while (at < lenient.length && lenient[at] != '?') {
             at++;
         }
-        if (at == usual.length) {
-            return usual;
+        if (at == lenient.length) {
+            return lenient;
         }
         try {
             ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(value));

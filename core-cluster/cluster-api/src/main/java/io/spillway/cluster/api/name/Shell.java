@@ -12,7 +12,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public final class Shell {
 
     /** zsh expands a word that begins with {@code =}. */
-    private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9@%_+:,./-][A-Za-z0-9@%_+=:,./-]*");
+    private static final Pattern SAFE_WORD = Pattern.compile("[A-Za-z0-9@%_+:,./-][A-Za-z0-9@%_+=:,./-]*");
 
     private Shell() {}
 
@@ -27,7 +27,7 @@ public final class Shell {
      */
     public static String quote(Object word) {
         String text = word.toString();
-        if (PLAIN.matcher(text).matches()) {
+        if (SAFE_WORD.matcher(text).matches()) {
             return text;
         }
         if (text.codePoints().noneMatch(Shell::isInvisible)) {

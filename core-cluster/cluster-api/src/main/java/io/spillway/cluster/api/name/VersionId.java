@@ -16,7 +16,7 @@ public record VersionId(String value) implements Comparable<VersionId> {
     public static final VersionId NULL = new VersionId("0".repeat(32));
 
     public VersionId {
-        HexId.require("version id", value, 32);
+        HexId.requireValid("version id", value, 32);
     }
 
     /** Reads an id as clients write it. */
@@ -28,11 +28,11 @@ public record VersionId(String value) implements Comparable<VersionId> {
     }
 
     public static VersionId next(long epochMilli, RandomGenerator random) {
-        return new VersionId(HexId.inOrderOfTime(epochMilli, random));
+        return new VersionId(HexId.timeOrdered(epochMilli, random));
     }
 
     /** When the version was written, by the clock of its node; 1970 for {@link #NULL}. */
-    public Instant written() {
+    public Instant writtenAt() {
         return Instant.ofEpochMilli(HexId.epochMilli(value));
     }
 

@@ -13,7 +13,7 @@ public interface ArchivedObjects {
     /** The state of a requested archive restore. */
     sealed interface Restoration {
         /** The target is still restoring the object. */
-        record UnderWay() implements Restoration {}
+        record InProgress() implements Restoration {}
 
         /** The restored data can be read until {@code end}. */
         record Done(Instant end) implements Restoration {}

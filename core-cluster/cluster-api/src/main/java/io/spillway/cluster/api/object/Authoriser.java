@@ -11,7 +11,7 @@ import io.spillway.cluster.api.name.VersionId;
 /** Makes the one access decision for every call to the store. Whatever it does not allow is denied. */
 public interface Authoriser {
     /** Returns if the action is allowed, and throws {@link ObjectStoreException.AccessDenied} if not. */
-    void authorise(RequestContext context, Action action, Resource resource, Stored stored) throws ObjectStoreException;
+    void authorise(RequestContext context, Action action, Resource resource, ResourceState stored) throws ObjectStoreException;
 
     /** Authorises an action on a resource without a policy or ACL: an account, or a bucket that is being created. */
     default void authorise(RequestContext context, Action action, Resource resource) throws ObjectStoreException {
@@ -19,7 +19,7 @@ public interface Authoriser {
     }
 
     /** Lazily reads a resource's stored settings that affect an access decision. */
-    interface Stored {
+    interface ResourceState {
         BucketAccess bucket() throws ObjectStoreException;
 
         /** The existing version that the action concerns. */

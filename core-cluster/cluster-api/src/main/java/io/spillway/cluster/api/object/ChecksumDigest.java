@@ -84,7 +84,7 @@ public final class ChecksumDigest {
     }
 
     private static ChecksumDigest digest(String name) {
-        MessageDigest digest = Digests.named(name);
+        MessageDigest digest = Digests.forAlgorithm(name);
         return new ChecksumDigest(digest::update, digest::digest);
     }
 }

@@ -128,9 +128,9 @@ public interface Containers {
         }
 
         /** Parses the rules, which were validated before they were stored. */
-        public Lifecycle read() {
+        public Lifecycle parseRules() {
             try {
-                return LifecycleReader.withAnyClass(document, () -> "");
+                return LifecycleReader.readWithAnyClass(document, () -> "");
             } catch (LifecycleException e) {
                 throw new IllegalStateException("a lifecycle configuration was stored that cannot be read: "
                         + e.getMessage(), e);
@@ -139,12 +139,12 @@ public interface Containers {
 
         /** Whether a rule has a storage class that S3 lacks, which format 23 cannot read. */
         public boolean namesTarget() {
-            return !Lifecycle.STORAGE_CLASSES.containsAll(read().storageClasses());
+            return !Lifecycle.STORAGE_CLASSES.containsAll(parseRules().storageClasses());
         }
 
         /** Returns the deadlines at which the lifecycle rules delete data. */
         public Deadlines deadlines() {
-            return new Deadlines(read());
+            return new Deadlines(parseRules());
         }
     }
 

@@ -15,12 +15,12 @@ public final class Crc64Nvme implements Checksum {
     public static final long REFLECTED_POLYNOMIAL = 0x9a6c9329ac4bc9b5L;
 
     private static final int SLICES = 8;
-    private static final long[] TABLES = tables();
+    private static final long[] TABLES = buildTables();
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private long state = -1;
 
-    private static long[] tables() {
+    private static long[] buildTables() {
         long[] tables = new long[SLICES << 8];
         for (int value = 0; value < 256; value++) {
             long crc = value;
@@ -47,7 +47,7 @@ public final class Crc64Nvme implements Checksum {
         int end = offset + length;
         long crc = state;
         for (; at <= end - SLICES; at += SLICES) {
-            crc = eight(crc ^ (long) WORDS.get(bytes, at));
+            crc = crcOfEightBytes(crc ^ (long) WORDS.get(bytes, at));
         }
         for (; at < end; at++) {
             crc = TABLES[(int) ((crc ^ bytes[at]) & 0xff)] ^ (crc >>> 8);
@@ -55,7 +55,7 @@ public final class Crc64Nvme implements Checksum {
         state = crc;
     }
 
-    private static long eight(long word) {
+    private static long crcOfEightBytes(long word) {
         return TABLES[0x700 | (int) (word & 0xff)] ^ TABLES[0x600 | (int) (word >>> 8 & 0xff)]
                 ^ TABLES[0x500 | (int) (word >>> 16 & 0xff)] ^ TABLES[0x400 | (int) (word >>> 24 & 0xff)]
                 ^ TABLES[0x300 | (int) (word >>> 32 & 0xff)] ^ TABLES[0x200 | (int) (word >>> 40 & 0xff)]

@@ -41,11 +41,11 @@ public interface FileOperations {
     record ClientToken(String id, String request) {}
 
     /** What a prefix rename does about objects at the destination. It always replaces an empty folder marker there. */
-    enum Existing {
+    enum ConflictMode {
         REPLACE, REFUSE
     }
 
-    record PrefixRename(ContainerName container, ObjectKey source, ObjectKey destination, Existing existing) {
+    record PrefixRename(ContainerName container, ObjectKey source, ObjectKey destination, ConflictMode existing) {
         public PrefixRename {
             String from = source.value();
             String to = destination.value();

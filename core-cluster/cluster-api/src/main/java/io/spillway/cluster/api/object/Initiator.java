@@ -28,7 +28,7 @@ public record Initiator(AccountName account, String id) {
     }
 
     /** The attributes of an upload that its object inherits. */
-    public static ObjectAttributes without(ObjectAttributes upload) {
+    public static ObjectAttributes removeFrom(ObjectAttributes upload) {
         return upload.withSystem(NAME, Optional.empty());
     }
 

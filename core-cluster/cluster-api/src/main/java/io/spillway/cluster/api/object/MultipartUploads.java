@@ -148,7 +148,7 @@ public interface MultipartUploads {
     /** The id of a multipart upload: 32 hex digits, made like a version id. */
     record UploadId(String value) {
         public UploadId {
-            HexId.require("upload id", value, 32);
+            HexId.requireValid("upload id", value, 32);
         }
 
         @Override

@@ -23,7 +23,7 @@ public interface ObjectContent extends AutoCloseable {
 
     /**
      * Starts reading at this range; without it the whole object is read. Called before the first {@link #read} or
-     * {@link #stretch}.
+     * {@link #nextFileRegion}.
      *
      * @throws IllegalArgumentException if the range is not inside the object
      */
@@ -42,7 +42,7 @@ public interface ObjectContent extends AutoCloseable {
      *
      * @throws ObjectStoreException if the data's location cannot be read from the directory
      */
-    default Optional<FileStretch> stretch() throws ObjectStoreException {
+    default Optional<VerifiedRegion> nextFileRegion() throws ObjectStoreException {
         return Optional.empty();
     }
 
@@ -53,7 +53,7 @@ public interface ObjectContent extends AutoCloseable {
      * A region of a file with checksum-verified object data, for zero-copy transfer. It stays valid until it is closed,
      * independently of its {@link ObjectContent}. Any thread may use it, but only one at a time.
      */
-    public interface FileStretch extends AutoCloseable {
+    public interface VerifiedRegion extends AutoCloseable {
         /** Returns a channel that other regions share. Use only positional reads, and never close it. */
         FileChannel file();
 

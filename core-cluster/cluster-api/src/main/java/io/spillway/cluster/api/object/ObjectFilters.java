@@ -26,12 +26,12 @@ public interface ObjectFilters {
     }
 
     /** How a listing describes an object. */
-    default ObjectStat listed(RequestContext context, ObjectStat object) {
+    default ObjectStat describeInListing(RequestContext context, ObjectStat object) {
         return object;
     }
 
     /** The attributes that a copy inherits. They lack {@link #MANIFEST} if the copy gets the joined content. */
-    default ObjectStat.ObjectAttributes copied(RequestContext context, ObjectStat.ObjectAttributes source) {
+    default ObjectStat.ObjectAttributes attributesForCopy(RequestContext context, ObjectStat.ObjectAttributes source) {
         return source;
     }
 

@@ -61,7 +61,7 @@ public record ObjectLock(Optional<Retention> retention, Optional<LegalHold> hold
      * @param retention the default for new versions
      */
     public record Settings(Optional<DefaultRetention> retention) {
-        public static final Settings PLAIN = new Settings(Optional.empty());
+        public static final Settings NO_DEFAULT_RETENTION = new Settings(Optional.empty());
     }
 
     /** @param period days or years, from when the version is committed */

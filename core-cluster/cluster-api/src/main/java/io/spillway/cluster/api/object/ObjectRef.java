@@ -12,7 +12,7 @@ public record ObjectRef(ContainerName container, ObjectKey key, Optional<Version
         return new ObjectRef(container, key, Optional.empty());
     }
 
-    public ObjectRef at(VersionId exact) {
+    public ObjectRef atVersion(VersionId exact) {
         return new ObjectRef(container, key, Optional.of(exact));
     }
 

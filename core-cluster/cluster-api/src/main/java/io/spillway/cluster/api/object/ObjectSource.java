@@ -26,12 +26,12 @@ public interface ObjectSource {
      * Returns the client's checksums as raw bytes. Called after {@link #read} has returned -1, because some arrive in a
      * trailer. A mismatch fails the write with {@link ObjectStoreException.ChecksumMismatch}.
      */
-    Map<ChecksumAlgorithm, byte[]> expected();
+    Map<ChecksumAlgorithm, byte[]> expectedChecksums();
 
     /**
      * Whether the client sends a checksum, which is known before the body arrives. As in S3, a locked object needs one.
      */
-    default boolean isChecked() {
+    default boolean hasChecksum() {
         return true;
     }
 
@@ -41,7 +41,7 @@ public interface ObjectSource {
     }
 
     /** The checksum that the client wants stored and returned, known before the bytes arrive. */
-    default Optional<ChecksumAlgorithm> announced() {
+    default Optional<ChecksumAlgorithm> announcedAlgorithm() {
         return Optional.empty();
     }
 }

@@ -34,7 +34,7 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
         Tags tags, List<Checksum> checksums, StoragePolicyName storagePolicy, String storageClass,
         List<Long> partSizes, ObjectLock lock, Optional<Deadline> expires) {
     public static final String STANDARD = "STANDARD";
-    private static final Set<String> ARCHIVES = Set.of("GLACIER", "DEEP_ARCHIVE");
+    private static final Set<String> ARCHIVE_CLASSES = Set.of("GLACIER", "DEEP_ARCHIVE");
 
     public ObjectStat {
         checksums = List.copyOf(checksums);
@@ -53,7 +53,7 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
     }
 
     /** Returns this stat with the expiry that the lifecycle rules give it as a current version. */
-    public ObjectStat under(Deadlines deadlines) {
+    public ObjectStat withExpiry(Deadlines deadlines) {
         return new ObjectStat(ref, publicId, size, etag, modified, attributes, tags, checksums, storagePolicy,
                 storageClass, partSizes, lock, deadlines.expiration(ref.key().value(), size, tags.pairs(), modified));
     }
@@ -73,7 +73,7 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
 
     /** Whether bytes of this class have to be restored before they are read. */
     public static boolean isArchive(String storageClass) {
-        return ARCHIVES.contains(storageClass);
+        return ARCHIVE_CLASSES.contains(storageClass);
     }
 
     /** Whether bytes of this class may have to be restored. Of Intelligent-Tiering, only the target knows. */
@@ -94,7 +94,7 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
      */
     public record ObjectAttributes(Map<String, String> headers, Map<String, String> metadata) {
         public static final ObjectAttributes NONE = new ObjectAttributes(Map.of(), Map.of());
-        private static final String SYSTEM = "x-spillway-system-";
+        private static final String SYSTEM_PREFIX = "x-spillway-system-";
 
         public ObjectAttributes {
             headers = Collections.unmodifiableMap(new TreeMap<>(headers));
@@ -103,7 +103,7 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
 
         /** Metadata of the store itself, such as an ACL. It is kept among the headers, so it goes wherever they go. */
         public Optional<String> system(String name) {
-            return Optional.ofNullable(headers.get(SYSTEM + name));
+            return Optional.ofNullable(headers.get(SYSTEM_PREFIX + name));
         }
 
         /** Sets or removes system metadata. Setting it needs format level 24. */
@@ -112,14 +112,14 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
                 return this;
             }
             Map<String, String> changed = new TreeMap<>(headers);
-            changed.compute(SYSTEM + name, (_, _) -> value.orElse(null));
+            changed.compute(SYSTEM_PREFIX + name, (_, _) -> value.orElse(null));
             return new ObjectAttributes(changed, metadata);
         }
 
         /** Replaces everything but the system metadata. */
         public ObjectAttributes withVisible(ObjectAttributes other) {
             Map<String, String> merged = new TreeMap<>(headers);
-            merged.keySet().removeIf(name -> !name.startsWith(SYSTEM));
+            merged.keySet().removeIf(name -> !name.startsWith(SYSTEM_PREFIX));
             merged.putAll(other.visible().headers);
             return new ObjectAttributes(merged, other.metadata);
         }
@@ -128,8 +128,8 @@ public record ObjectStat(ObjectRef ref, Optional<VersionId> publicId, long size,
         public ObjectAttributes visible() {
             ObjectAttributes shown = this;
             for (String name : headers.keySet()) {
-                if (name.startsWith(SYSTEM)) {
-                    shown = shown.withSystem(name.substring(SYSTEM.length()), Optional.empty());
+                if (name.startsWith(SYSTEM_PREFIX)) {
+                    shown = shown.withSystem(name.substring(SYSTEM_PREFIX.length()), Optional.empty());
                 }
             }
             return shown;

@@ -48,8 +48,8 @@ public abstract sealed class ObjectStoreException extends Exception {
         private final String name;
 
         public NoSuchContainer(ContainerName container) {
-            super("bucket " + container.local() + " does not exist");
-            name = container.local();
+            super("bucket " + container.localName() + " does not exist");
+            name = container.localName();
         }
 
         public String name() {
@@ -182,18 +182,18 @@ public abstract sealed class ObjectStoreException extends Exception {
         }
 
         /** @param writer the site where clients write */
-        public static ReadOnly follows(String writer) {
+        public static ReadOnly secondarySite(String writer) {
             return new ReadOnly("this site is a secondary and read only; write to " + writer);
         }
 
         /** The appliance shows another one's backups. */
-        public static ReadOnly view() {
+        public static ReadOnly backupView() {
             return new ReadOnly("this appliance is a read-only view of a backup; make changes on the appliance that"
                     + " owns the target");
         }
 
         /** The other site deletes objects because they are in this container. */
-        public static ReadOnly keeps(ContainerName container) {
+        public static ReadOnly retainedReplica(ContainerName container) {
             return new ReadOnly(
                     "bucket " + container + " is read-only: the other site may have deleted objects because this replica keeps them; write to another bucket");
         }
@@ -224,8 +224,8 @@ public abstract sealed class ObjectStoreException extends Exception {
 
     /** The account has reached its bucket limit. */
     public static final class TooManyContainers extends ObjectStoreException {
-        public TooManyContainers(long most) {
-            super("this account may have " + most + " buckets and has them; delete one, or ask the operator for more");
+        public TooManyContainers(long limit) {
+            super("this account may have " + limit + " buckets and has them; delete one, or ask the operator for more");
         }
     }
 

@@ -31,7 +31,7 @@ public interface ObjectWriter {
      * Replaces the tags of the object or exact version. Nothing else changes, not even its modification time. It works
      * wherever the data is stored, and during a move.
      */
-    void tag(RequestContext context, ObjectRef ref, Tags tags) throws ObjectStoreException;
+    void setTags(RequestContext context, ObjectRef ref, Tags tags) throws ObjectStoreException;
 
     /** Checks permissions as the action would, and changes nothing. For dry runs. */
     void authorise(RequestContext context, Authoriser.Action action, ObjectRef ref) throws ObjectStoreException;
@@ -49,7 +49,7 @@ public interface ObjectWriter {
      * @throws ObjectStoreException.RetentionTooLong if it is too far away
      * @throws ObjectStoreException.NotLocking if the container does not lock objects
      */
-    void lock(RequestContext context, ObjectRef ref, ObjectLock.Change change, Bypass bypass)
+    void changeLock(RequestContext context, ObjectRef ref, ObjectLock.Change change, Bypass bypass)
             throws ObjectStoreException;
 
     /**
@@ -85,11 +85,11 @@ public interface ObjectWriter {
      * @param replacement new attributes; without them the source's are kept
      * @param tags new ones; without them the source's are kept
      * @param checksums to compute and keep; where empty, those of the source are kept
-     * @param lock of the copy, which never has that of its source
+     * @param changeLock of the copy, which never has that of its source
      */
     public record CopyRequest(ObjectRef source, ContainerName container, ObjectKey key,
             Optional<ObjectAttributes> replacement, Optional<Tags> tags, Set<ChecksumAlgorithm> checksums,
-            Optional<StoragePolicyName> storagePolicy, WriteCondition condition, ObjectLock lock) {
+            Optional<StoragePolicyName> storagePolicy, WriteCondition condition, ObjectLock changeLock) {
         public CopyRequest {
             checksums = Set.copyOf(checksums);
         }
@@ -101,7 +101,7 @@ public interface ObjectWriter {
             this(source, container, key, replacement, tags, checksums, storagePolicy, condition, ObjectLock.NONE);
         }
 
-        public CopyRequest locked(ObjectLock other) {
+        public CopyRequest withLock(ObjectLock other) {
             return new CopyRequest(source, container, key, replacement, tags, checksums, storagePolicy, condition,
                     other);
         }
@@ -119,11 +119,11 @@ public interface ObjectWriter {
      *
      * @param checksums to compute and keep beside the MD5, whether or not the source expects a value of them
      * @param storagePolicy of this object; without it the container's, else the namespace's
-     * @param lock of this version; a retention that it leaves out is the container's
+     * @param changeLock of this version; a retention that it leaves out is the container's
      */
     record PutRequest(ContainerName container, ObjectKey key, ObjectAttributes attributes, Tags tags,
             Set<ChecksumAlgorithm> checksums, Optional<StoragePolicyName> storagePolicy, WriteCondition condition,
-            ObjectLock lock) {
+            ObjectLock changeLock) {
         public PutRequest {
             checksums = Set.copyOf(checksums);
         }
@@ -135,7 +135,7 @@ public interface ObjectWriter {
             this(container, key, attributes, tags, checksums, storagePolicy, condition, ObjectLock.NONE);
         }
 
-        public PutRequest locked(ObjectLock other) {
+        public PutRequest withLock(ObjectLock other) {
             return new PutRequest(container, key, attributes, tags, checksums, storagePolicy, condition, other);
         }
 

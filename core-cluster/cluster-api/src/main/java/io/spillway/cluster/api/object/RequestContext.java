@@ -36,7 +36,7 @@ public record RequestContext(Principal principal, String requestId, Optional<Str
 
     /** Adds condition keys that are known only from the request's body. */
     public RequestContext with(Consumer<ConditionKeys> keys) {
-        return new RequestContext(principal, requestId, client, deadline, access.with(keys), encryption);
+        return new RequestContext(principal, requestId, client, deadline, access.withConditionKeys(keys), encryption);
     }
 
     public RequestContext with(Encryption.Request other) {
@@ -67,7 +67,7 @@ public record RequestContext(Principal principal, String requestId, Optional<Str
 
             /** The keys behind a change that this caller makes now: its own, and those that it comes from. */
             public Lineage lineage(long now) {
-                return origin.and(Lineage.of(accessKeyId, now));
+                return origin.merge(Lineage.of(accessKeyId, now));
             }
 
             public boolean isAnonymous() {
@@ -80,7 +80,7 @@ public record RequestContext(Principal principal, String requestId, Optional<Str
     }
 
     /** The context for a step of the request that needs other permissions. */
-    public RequestContext needing(String... permissions) {
+    public RequestContext withRequiredPermissions(String... permissions) {
         return access.isOperator()
                 ? this
                 : new RequestContext(principal, requestId, client, deadline,

@@ -37,7 +37,7 @@ public record SourceHistory(Instant lastModified, Optional<String> etag, List<Lo
         this(lastModified, etag, partSizes, Optional.empty());
     }
 
-    public SourceHistory readAt(Optional<Instant> time) {
+    public SourceHistory withLastRead(Optional<Instant> time) {
         return new SourceHistory(lastModified, etag, partSizes, time);
     }
 

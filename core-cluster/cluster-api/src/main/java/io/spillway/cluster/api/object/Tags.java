@@ -11,24 +11,24 @@ import java.util.regex.Pattern;
  */
 public record Tags(Map<String, String> pairs) {
     public static final Tags NONE = new Tags(Map.of());
-    private static final int MAX_KEY = 128;
-    private static final int MAX_VALUE = 256;
-    private static final String RESERVED = "aws:";
+    private static final int MAX_KEY_LENGTH = 128;
+    private static final int MAX_VALUE_LENGTH = 256;
+    private static final String RESERVED_PREFIX = "aws:";
     private static final Pattern ALLOWED = Pattern.compile("[\\p{L}\\p{Z}\\p{N}_.:/=+\\-@]*");
 
     public Tags {
         pairs = Collections.unmodifiableMap(new TreeMap<>(pairs));
     }
 
-    public static boolean isKey(String key) {
-        return !key.isEmpty() && key.length() <= MAX_KEY && ALLOWED.matcher(key).matches();
+    public static boolean isValidKey(String key) {
+        return !key.isEmpty() && key.length() <= MAX_KEY_LENGTH && ALLOWED.matcher(key).matches();
     }
 
     public static boolean isReserved(String key) {
-        return key.regionMatches(/* ignoreCase= */ true, 0, RESERVED, 0, RESERVED.length());
+        return key.regionMatches(/* ignoreCase= */ true, 0, RESERVED_PREFIX, 0, RESERVED_PREFIX.length());
     }
 
-    public static boolean isValue(String value) {
-        return value.length() <= MAX_VALUE && ALLOWED.matcher(value).matches();
+    public static boolean isValidValue(String value) {
+        return value.length() <= MAX_VALUE_LENGTH && ALLOWED.matcher(value).matches();
     }
 }

@@ -22,7 +22,7 @@ public interface ContainerDocuments {
     Map<String, String> documents(ContainerRef container) throws ObjectStoreException;
 
     /** The documents that this node has applied, usually from memory and as the same instance. The caller has passed a read barrier. */
-    Map<String, String> applied(ContainerRef container) throws ObjectStoreException;
+    Map<String, String> appliedDocuments(ContainerRef container) throws ObjectStoreException;
 
     /**
      * Replaces the document of one kind; an empty one removes it.

@@ -16,7 +16,7 @@ public interface FunctionRows {
     String MODULE = "module/";
 
     /** Equals an earlier stamp only if no row other than a module's has changed since. Answers from memory. */
-    Object stamp();
+    Object changeStamp();
 
     /** Equals an earlier stamp only if no bucket was created or deleted since. Answers from memory. */
     Object bucketStamp();

@@ -13,7 +13,7 @@ public interface PolicyRecords {
     int RUNS_KEPT = 100;
 
     /** Returns the policy's active version, if any. It reads only memory, because every commit of a move calls it. */
-    Optional<PolicyRecord> newest(String policy);
+    Optional<PolicyRecord> activeVersion(String policy);
 
     /** The policies in force, by name. */
     List<PolicyRecord> list();
@@ -51,7 +51,7 @@ public interface PolicyRecords {
     /** Returns the policy's schedule state; empty if the policy is not active. */
     Optional<Timing> timing(String policy);
 
-    void time(String policy, Timing timing);
+    void setTiming(String policy, Timing timing);
 
     /** Returns at most {@link #RUNS_KEPT} runs of the policy, newest first. */
     List<PolicyRunRecord> runs(String policy);
@@ -63,7 +63,7 @@ public interface PolicyRecords {
      * Saves a run's current state. The first record of a scheduled run also advances the schedule to the run's instant,
      * so one run makes up for all missed ones.
      */
-    void record(PolicyRunRecord run);
+    void saveRun(PolicyRunRecord run);
 
     /** Returns the pauses of S3 lifecycle rules, widest scope first. */
     List<LifecyclePause> lifecyclePauses();
@@ -85,7 +85,7 @@ public interface PolicyRecords {
             return account.map(owner::equals).orElse(true) && container.map(bucket::equals).orElse(true);
         }
 
-        public boolean isLike(LifecyclePause other) {
+        public boolean hasSameScope(LifecyclePause other) {
             return account.equals(other.account) && container.equals(other.container);
         }
     }

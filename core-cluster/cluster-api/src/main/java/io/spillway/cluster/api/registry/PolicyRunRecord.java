@@ -39,7 +39,7 @@ public record PolicyRunRecord(String policy, long number, Trigger trigger, State
     }
 
     /** Returns this run with updated progress. */
-    public PolicyRunRecord running(long byVersion, Optional<ContainerName> upTo, RunReport soFar) {
+    public PolicyRunRecord withProgress(long byVersion, Optional<ContainerName> upTo, RunReport soFar) {
         return new PolicyRunRecord(policy, number, trigger, State.RUNNING, byVersion, instant, asked, Optional.empty(),
                 upTo, soFar, Optional.empty());
     }
@@ -69,7 +69,7 @@ public record PolicyRunRecord(String policy, long number, Trigger trigger, State
         }
 
         /** Returns the problems about buckets that were skipped as unreadable. */
-        public List<String> passedOver() {
+        public List<String> skippedBuckets() {
             return problems.stream().filter(problem -> problem.kind() == Problem.Kind.PASSED_OVER).map(Problem::text)
                     .toList();
         }
@@ -85,7 +85,7 @@ public record PolicyRunRecord(String policy, long number, Trigger trigger, State
                 PASSED_OVER
             }
 
-            public static Problem passedOver(ContainerName bucket, String reason) {
+            public static Problem skippedBucket(ContainerName bucket, String reason) {
                 return new Problem(Kind.PASSED_OVER, "bucket " + bucket + " was passed over: " + reason);
             }
         }

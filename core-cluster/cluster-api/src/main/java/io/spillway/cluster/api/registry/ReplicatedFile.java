@@ -22,16 +22,16 @@ import java.util.zip.GZIPOutputStream;
 import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
- * A text file of any size that every node can read, stored as pages of {@link KeptTexts}. It is replaced atomically, by
+ * A text file of any size that every node can read, stored as pages of {@link StateStore}. It is replaced atomically, by
  * one writer at a time. A reader that overlaps with a replacement may fail, but the checksum keeps it from ending normally
  * with mixed content.
  */
-public record ReplicatedFile(KeptTexts texts, String name) {
+public record ReplicatedFile(StateStore stateStore, String name) {
     /** Fits a log entry of the small profile. */
     private static final int PAGE_BYTES = 96 << 10;
 
     public boolean exists() {
-        return texts.find(name).isPresent();
+        return stateStore.find(name).isPresent();
     }
 
     public void write(String content) throws IOException {
@@ -40,7 +40,7 @@ public record ReplicatedFile(KeptTexts texts, String name) {
 
     /** Writes the pages into the slot that is not in use, and then switches to it. */
     public void write(InputStream content) throws IOException {
-        String old = texts.find(name).orElse("b");
+        String old = stateStore.find(name).orElse("b");
         String slot = old.equals("a") ? "b" : "a";
         try {
             clear(slot);
@@ -56,7 +56,7 @@ public record ReplicatedFile(KeptTexts texts, String name) {
                 }
             }
             flush(buffer, page(slot, pages));
-            texts.keep(name, slot);
+            stateStore.save(name, slot);
             clear(old);
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
@@ -70,11 +70,11 @@ public record ReplicatedFile(KeptTexts texts, String name) {
 
     /** Reads the content a page at a time. A file that was never written reads as empty. */
     public BufferedReader read() throws IOException {
-        Optional<String> slot = texts.find(name);
+        Optional<String> slot = stateStore.find(name);
         if (slot.isEmpty()) {
             return new BufferedReader(Reader.nullReader());
         }
-        Iterator<String> pages = Stream.iterate(0, index -> index + 1).map(index -> texts.find(page(slot.get(), index)))
+        Iterator<String> pages = Stream.iterate(0, index -> index + 1).map(index -> stateStore.find(page(slot.get(), index)))
                 .takeWhile(Optional::isPresent).map(Optional::get).iterator();
         @SuppressWarnings("JdkObsolete") // SequenceInputStream takes nothing else
         var streams = new Enumeration<InputStream>() {
@@ -98,18 +98,18 @@ public record ReplicatedFile(KeptTexts texts, String name) {
     }
 
     private void flush(ByteArrayOutputStream buffer, String page) throws ObjectStoreException {
-        texts.keep(page, Base64.getEncoder().encodeToString(buffer.toByteArray()));
+        stateStore.save(page, Base64.getEncoder().encodeToString(buffer.toByteArray()));
         buffer.reset();
     }
 
     /** Removes the last page first, so that an interruption leaves no gap that would hide pages. */
     private void clear(String slot) throws ObjectStoreException {
         int pages = 0;
-        while (texts.find(page(slot, pages)).isPresent()) {
+        while (stateStore.find(page(slot, pages)).isPresent()) {
             pages++;
         }
         while (pages > 0) {
-            texts.forget(page(slot, --pages));
+            stateStore.delete(page(slot, --pages));
         }
     }
 

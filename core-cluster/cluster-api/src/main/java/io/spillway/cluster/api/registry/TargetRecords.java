@@ -34,7 +34,7 @@ public interface TargetRecords {
         return List.of(name.split("\\+", -1));
     }
 
-    static String pair(String one, String other) {
+    static String pairName(String one, String other) {
         return one.compareTo(other) < 0 ? one + "+" + other : other + "+" + one;
     }
 

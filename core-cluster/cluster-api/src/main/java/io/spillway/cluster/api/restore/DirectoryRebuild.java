@@ -20,42 +20,42 @@ public interface DirectoryRebuild {
     /**
      * Takes ownership of a namespace backup file, replacing any added before.
      *
-     * @throws UnusableCopyException if it is damaged or foreign; the caller may then try an older one
+     * @throws UnusableBackupException if it is damaged or foreign; the caller may then try an older one
      */
-    void takeNamespace(Path copy) throws UnusableCopyException, IOException;
+    void addNamespaceBackup(Path copy) throws UnusableBackupException, IOException;
 
     /**
      * Takes ownership of a container's backup file. At most one is accepted per container.
      *
      * @param backup its location in the target, which is recorded as the container's backup
-     * @param made when it was made; remote garbage that was due by then may since have been deleted
-     * @throws UnusableCopyException if it is damaged or foreign; the caller may then try an older one
+     * @param createdAt when it was made; remote garbage that was due by then may since have been deleted
+     * @throws UnusableBackupException if it is damaged or foreign; the caller may then try an older one
      */
-    void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
-            throws UnusableCopyException, IOException;
+    void addContainerBackup(ContainerRef container, Path copy, RemoteObject backup, Instant createdAt)
+            throws UnusableBackupException, IOException;
 
     /** Whether the container's backup was added, and omits the data of inline objects. */
     boolean lacksInline(ContainerRef container);
 
     /** Fills in missing inline data from another backup of the container, where that has it. */
-    void fillInline(ContainerRef container, Path copy) throws UnusableCopyException, IOException;
+    void fillInline(ContainerRef container, Path copy) throws UnusableBackupException, IOException;
 
     /** Begins on the backups of a cluster that owned a target before. Call it after all own copies, for the latest owner first. */
     FormerOwner formerOwner(ClusterId cluster);
 
     /** Takes those buckets of a former owner that the restored appliance never had. The namespace's copy comes first. */
     interface FormerOwner {
-        void takeNamespace(Path copy) throws UnusableCopyException, IOException;
+        void addNamespaceBackup(Path copy) throws UnusableBackupException, IOException;
 
         /**
-         * Works like {@link DirectoryRebuild#takeContainer}, but skips a bucket that was deleted or has a successor.
+         * Works like {@link DirectoryRebuild#addContainerBackup}, but skips a bucket that was deleted or has a successor.
          */
-        void offerContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
-                throws UnusableCopyException, IOException;
+        void offerContainer(ContainerRef container, Path copy, RemoteObject backup, Instant createdAt)
+                throws UnusableBackupException, IOException;
     }
 
     /** Merges an incremental backup into a full copy of its parent, before that is taken. */
-    void merge(Path full, Path increment) throws UnusableCopyException, IOException;
+    void merge(Path full, Path increment) throws UnusableBackupException, IOException;
 
     /**
      * Reconciles the files: containers missing from the namespace backup, account usage, the work index, terms, and
@@ -64,7 +64,7 @@ public interface DirectoryRebuild {
      * @param newestTerm the highest term seen elsewhere; the node's next term exceeds it and every term in the files
      * @param lost notified of each version whose only data was on lost volumes, or inline
      */
-    Rebuilt assemble(long newestTerm, LostObjects lost) throws IOException;
+    RebuildResult assemble(long newestTerm, LostObjectListener lost) throws IOException;
 
     /** Gives up before anything was published, and leaves nothing behind. */
     void discard() throws IOException;
@@ -74,20 +74,20 @@ public interface DirectoryRebuild {
 
     /** Receives lost versions one at a time, by container and key, because there may be millions. */
     @FunctionalInterface
-    interface LostObjects {
-        void lost(LostObject object) throws IOException;
+    interface LostObjectListener {
+        void onLost(LostObject object) throws IOException;
 
         /** A version that is still listed, and whose bytes cannot be read any more. */
         record LostObject(ContainerName container, ObjectKey key, VersionId version, long size) {}
     }
 
     /** A backup file cannot be restored. The message says why. */
-    final class UnusableCopyException extends Exception {
-        public UnusableCopyException(String message) {
+    final class UnusableBackupException extends Exception {
+        public UnusableBackupException(String message) {
             super(message);
         }
 
-        public UnusableCopyException(String message, Throwable cause) {
+        public UnusableBackupException(String message, Throwable cause) {
             super(message, cause);
         }
     }

@@ -14,7 +14,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 
 /** What the targets hold of one bucket whose metadata is lost. */
@@ -38,16 +38,16 @@ public interface RemoteRemains {
     /** Knows the format of backups. */
     interface BackupFiles {
         /** Merges an incremental backup into a full one, as {@link DirectoryRebuild#merge} does. */
-        void merge(Path full, Path increment) throws UnusableCopyException, IOException;
+        void merge(Path full, Path increment) throws UnusableBackupException, IOException;
 
         /** Verifies a backup and takes ownership of its file, replacing any accepted before. */
-        void take(Path full) throws UnusableCopyException, IOException;
+        void acceptBackup(Path full) throws UnusableBackupException, IOException;
 
         /** Whether the backup that was taken leaves out the bytes of inline objects. */
         boolean lacksInline();
 
         /** Fills in missing inline data from an older backup, where that has it. */
-        void fillInline(Path full) throws UnusableCopyException;
+        void fillInline(Path full) throws UnusableBackupException;
     }
 
     /** Hands over backups, the newest usable one of all targets last. Returns when that was made. */
@@ -75,5 +75,5 @@ public interface RemoteRemains {
     void remove(List<RemoteObject> objects) throws IOException;
 
     /** Deletes the bucket's remaining packs, and then its backups. */
-    void removeRest() throws IOException;
+    void removePacksAndBackups() throws IOException;
 }

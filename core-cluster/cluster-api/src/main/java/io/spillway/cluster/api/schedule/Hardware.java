@@ -6,7 +6,7 @@ package io.spillway.cluster.api.schedule;
  * @param heap the maximum heap size, in bytes
  */
 public record Hardware(int cores, long heap) {
-    public static Hardware here() {
+    public static Hardware detect() {
         return new Hardware(Runtime.getRuntime().availableProcessors(), Runtime.getRuntime().maxMemory());
     }
 
@@ -14,7 +14,7 @@ public record Hardware(int cores, long heap) {
      * Returns a pool size of one per two cores, within the bounds. The heap also limits it, because a container may
      * have many cores and little memory.
      */
-    public int scale(int least, int most, int heapMibEach) {
-        return Math.clamp(Math.min(cores / 2, (heap >> 20) / heapMibEach), least, most);
+    public int poolSize(int min, int max, int heapMibEach) {
+        return Math.clamp(Math.min(cores / 2, (heap >> 20) / heapMibEach), min, max);
     }
 }

@@ -20,7 +20,7 @@ public interface Peers {
     };
 
     /** Whether this node does not lead the bucket's group. */
-    default boolean isElsewhere(ContainerRef bucket) {
+    default boolean isLedElsewhere(ContainerRef bucket) {
         return false;
     }
 
@@ -29,7 +29,7 @@ public interface Peers {
     }
 
     /** The groups that this node leads, with their Raft terms. */
-    default Map<Integer, Long> led() {
+    default Map<Integer, Long> ledGroups() {
         return Map.of(0, 0L);
     }
 
@@ -46,7 +46,7 @@ public interface Peers {
     default void awaitRoot() throws ObjectStoreException.Unavailable {}
 
     /** Does what another node has asked for, with current settings, and on a platform thread since it works on files. */
-    default <T> T work(Callable<T> work) throws IOException {
+    default <T> T runForPeer(Callable<T> work) throws IOException {
         var task = new FutureTask<>(() -> {
             awaitRoot();
             return work.call();
@@ -79,7 +79,7 @@ public interface Peers {
 
     /** Calls one interface on the other nodes. A call ends when its node stops responding. */
     interface Service<S> {
-        Duration BRIEF = Duration.ofSeconds(2);
+        Duration DEFAULT_TIMEOUT = Duration.ofSeconds(2);
 
         /** Calls the leader of the bucket's group, through a failover. Empty if the work is this node's. */
         default <T> Optional<T> atLeader(ContainerRef bucket, Call<S, T> call) throws IOException {
@@ -97,7 +97,7 @@ public interface Peers {
         }
 
         default <T> List<T> atOthers(Call<S, T> call) {
-            return atOthers(BRIEF, call);
+            return atOthers(DEFAULT_TIMEOUT, call);
         }
     }
 }

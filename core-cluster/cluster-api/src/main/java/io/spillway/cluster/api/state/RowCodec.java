@@ -4,7 +4,7 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 
 /**
  * Converts the rows of one family to typed values and back. A {@link RowLayout} creates it.
@@ -31,7 +31,7 @@ public record RowCodec<T>(String prefix, BiFunction<String, String, T> decoder, 
         return new RowCodec<>(prefix + path, decoder, encoder);
     }
 
-    public TypedTable<T> in(KeptTexts store) {
+    public TypedTable<T> in(StateStore store) {
         return new TypedTable<>(store, this);
     }
 }

@@ -8,5 +8,5 @@ public interface SecretStore {
     Set<StateKind> sealedKinds();
 
     /** Seals every secret with the current master key. Idempotent. */
-    void sealAgain() throws IOException;
+    void reseal() throws IOException;
 }

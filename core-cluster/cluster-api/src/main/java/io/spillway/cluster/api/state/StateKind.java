@@ -8,15 +8,15 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.NamespaceName;
 
-import static io.spillway.cluster.api.state.StatePlace.Owner.ALL;
-import static io.spillway.cluster.api.state.StatePlace.Owner.APPLIANCE;
-import static io.spillway.cluster.api.state.StatePlace.Owner.JOB;
-import static io.spillway.cluster.api.state.StatePlace.Owner.LINE;
-import static io.spillway.cluster.api.state.StatePlace.Owner.NAME;
-import static io.spillway.cluster.api.state.StatePlace.Owner.NAMESPACE;
-import static io.spillway.cluster.api.state.StatePlace.Owner.TRANSFER;
-import static io.spillway.cluster.api.state.StatePlace.Writer.ANY_NODE;
-import static io.spillway.cluster.api.state.StatePlace.Writer.LEADER;
+import static io.spillway.cluster.api.state.StateLocation.Owner.ALL;
+import static io.spillway.cluster.api.state.StateLocation.Owner.APPLIANCE;
+import static io.spillway.cluster.api.state.StateLocation.Owner.JOB;
+import static io.spillway.cluster.api.state.StateLocation.Owner.LINE;
+import static io.spillway.cluster.api.state.StateLocation.Owner.NAME;
+import static io.spillway.cluster.api.state.StateLocation.Owner.NAMESPACE;
+import static io.spillway.cluster.api.state.StateLocation.Owner.TRANSFER;
+import static io.spillway.cluster.api.state.StateLocation.Writer.ANY_NODE;
+import static io.spillway.cluster.api.state.StateLocation.Writer.LEADER;
 
 /**
  * The catalogue of all persistent state. Namespace backups, restore, sealing, key rotation, write fencing, site replication and
@@ -177,7 +177,7 @@ public enum StateKind {
 
     private final String title;
     @SuppressWarnings("ImmutableEnumChecker") // records of immutable lists
-    private final StatePlace place;
+    private final StateLocation place;
     private final Secrecy secrecy;
     private final Restore restore;
     private final Site site;
@@ -229,7 +229,7 @@ public enum StateKind {
         }
     }
 
-    StateKind(String title, StatePlace place, Secrecy secrecy, Restore restore, Site site) {
+    StateKind(String title, StateLocation place, Secrecy secrecy, Restore restore, Site site) {
         this.title = title;
         this.place = place;
         this.secrecy = secrecy;
@@ -240,7 +240,7 @@ public enum StateKind {
     /** The kind of a row of the table {@code setting}; empty if this release does not know it. */
     public static Optional<StateKind> ofRow(String row) {
         String name = QUALIFIER.matcher(row).replaceFirst("");
-        return Stream.of(values()).filter(kind -> kind.place instanceof StatePlace.Rows rows && rows.matches(name))
+        return Stream.of(values()).filter(kind -> kind.place instanceof StateLocation.Rows rows && rows.matches(name))
                 .findFirst();
     }
 
@@ -253,13 +253,13 @@ public enum StateKind {
         return title;
     }
 
-    public StatePlace place() {
+    public StateLocation place() {
         return place;
     }
 
     /** The place of a kind that is stored as rows. */
-    public StatePlace.Rows rows() {
-        return (StatePlace.Rows) place;
+    public StateLocation.Rows rows() {
+        return (StateLocation.Rows) place;
     }
 
     /** Returns the name prefix of this kind's rows. */
@@ -288,23 +288,23 @@ public enum StateKind {
         return site;
     }
 
-    private static StatePlace settings(StatePlace.Owner owner, StatePlace.Writer writer, String... prefixes) {
-        return new StatePlace.Rows(owner, writer, List.of(prefixes));
+    private static StateLocation settings(StateLocation.Owner owner, StateLocation.Writer writer, String... prefixes) {
+        return new StateLocation.Rows(owner, writer, List.of(prefixes));
     }
 
-    private static StatePlace tables(StatePlace.Owner owner, String... names) {
-        return new StatePlace.Tables(owner, List.of(names));
+    private static StateLocation tables(StateLocation.Owner owner, String... names) {
+        return new StateLocation.Tables(owner, List.of(names));
     }
 
-    private static StatePlace bucket(String... tables) {
-        return new StatePlace.BucketTables(List.of(tables));
+    private static StateLocation bucket(String... tables) {
+        return new StateLocation.BucketTables(List.of(tables));
     }
 
-    private static StatePlace sharedFiles(String... names) {
-        return new StatePlace.DataFiles(true, List.of(names));
+    private static StateLocation sharedFiles(String... names) {
+        return new StateLocation.DataFiles(true, List.of(names));
     }
 
-    private static StatePlace localFiles(String... names) {
-        return new StatePlace.DataFiles(false, List.of(names));
+    private static StateLocation localFiles(String... names) {
+        return new StateLocation.DataFiles(false, List.of(names));
     }
 }

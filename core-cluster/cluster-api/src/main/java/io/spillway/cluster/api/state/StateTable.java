@@ -27,7 +27,7 @@ public interface StateTable {
     }
 
     /** Returns the values that the sites compare, or empty strings where an equal ID implies an equal entry. */
-    default Map<String, String> outline(NamespaceName namespace) {
+    default Map<String, String> readComparableValues(NamespaceName namespace) {
         return read(namespace);
     }
 
@@ -39,7 +39,7 @@ public interface StateTable {
     void write(NamespaceName namespace, String id, Optional<String> value) throws IOException, ObjectStoreException;
 
     /** Adds what the other site counted for itself below format level 25, before its entry is replaced. Idempotent. */
-    default void absorb(NamespaceName namespace, String id, String value) throws ObjectStoreException {}
+    default void mergeLegacyCounters(NamespaceName namespace, String id, String value) throws ObjectStoreException {}
 
     /** Whether replication from the other site must leave this entry unchanged. */
     default boolean isPinned(String id) {

@@ -7,13 +7,13 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 
 /**
  * The rows of one family as typed values, by ID. A read that meets an unreadable row throws
  * {@link UnreadableRowException}. It never skips the row, which may be a fence, a budget or the record of a loss.
  */
-public record TypedTable<T>(KeptTexts store, RowCodec<T> codec) {
+public record TypedTable<T>(StateStore store, RowCodec<T> codec) {
     public Optional<T> find(String id) {
         return store.find(codec.prefix() + id).map(text -> codec.decode(id, text));
     }
@@ -27,12 +27,12 @@ public record TypedTable<T>(KeptTexts store, RowCodec<T> codec) {
 
     /** Decodes one row at a time, which saves memory in a large family. */
     public void forEach(BiConsumer<String, T> action) {
-        store.all(codec.prefix()).forEach((name, text) -> action.accept(idOf(name), codec.decode(idOf(name), text)));
+        store.list(codec.prefix()).forEach((name, text) -> action.accept(idOf(name), codec.decode(idOf(name), text)));
     }
 
     /** Lists the IDs without decoding the rows. */
     public List<String> ids() {
-        return store.all(codec.prefix()).keySet().stream().map(this::idOf).toList();
+        return store.list(codec.prefix()).keySet().stream().map(this::idOf).toList();
     }
 
     /** Returns whether the row exists, without decoding it. */
@@ -41,11 +41,11 @@ public record TypedTable<T>(KeptTexts store, RowCodec<T> codec) {
     }
 
     public void put(String id, T value) throws ObjectStoreException {
-        store.keep(codec.prefix() + id, codec.encode(value));
+        store.save(codec.prefix() + id, codec.encode(value));
     }
 
     public void delete(String id) throws ObjectStoreException {
-        store.forget(codec.prefix() + id);
+        store.delete(codec.prefix() + id);
     }
 
     private String idOf(String name) {

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** A number of bytes, written as people write it: {@code 64MiB}, {@code 5 GB}, {@code 512}. */
 public record DataSize(long bytes) {
-    private static final Pattern WRITTEN = Pattern.compile("(\\d{1,18}) ?([A-Za-z]*)");
+    private static final Pattern SIZE_PATTERN = Pattern.compile("(\\d{1,18}) ?([A-Za-z]*)");
     private static final Pattern BITS = Pattern.compile("[KMGT]i?b");
     private static final List<String> BINARY = List.of("B", "KiB", "MiB", "GiB", "TiB");
     private static final Map<String, Long> UNITS = Map.of("", 1L, "b", 1L, "kib", 1L << 10, "mib", 1L << 20, "gib",
@@ -22,7 +22,7 @@ public record DataSize(long bytes) {
     }
 
     public static DataSize parse(String text) {
-        Matcher matcher = WRITTEN.matcher(text);
+        Matcher matcher = SIZE_PATTERN.matcher(text);
         if (!matcher.matches() || !UNITS.containsKey(matcher.group(2).toLowerCase(Locale.ROOT))) {
             throw new IllegalArgumentException(
                     "write a size with its unit, such as 64MiB (KiB MiB GiB TiB, KB MB GB TB)");

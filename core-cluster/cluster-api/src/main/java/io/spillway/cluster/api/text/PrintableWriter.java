@@ -42,7 +42,7 @@ public final class PrintableWriter extends FilterWriter {
     private static int printable(int one) {
         boolean control = Character.isISOControl(one) && one != '\n' && one != '\r' && one != '\t';
         // Bidirectional control characters can disguise one text as another.
-        boolean turning = (one >= 0x202a && one <= 0x202e) || (one >= 0x2066 && one <= 0x2069);
-        return control || turning || one == 0x2028 || one == 0x2029 ? '?' : one;
+        boolean bidiControl = (one >= 0x202a && one <= 0x202e) || (one >= 0x2066 && one <= 0x2069);
+        return control || bidiControl || one == 0x2028 || one == 0x2029 ? '?' : one;
     }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class TextFile {
 
     /** The admin API has the same limit. */
-    private static final int MOST_BYTES = 512 << 10;
+    private static final int MAX_BYTES = 512 << 10;
 
     private TextFile() {}
 
@@ -43,8 +43,8 @@ public final class TextFile {
         Charset charset;
         byte[] bytes;
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
-            charset = unicode(in).orElse(StandardCharsets.UTF_8);
-            bytes = in.readNBytes(MOST_BYTES + 1);
+            charset = detectEncoding(in).orElse(StandardCharsets.UTF_8);
+            bytes = in.readNBytes(MAX_BYTES + 1);
         } catch (NoSuchFileException _) {
             throw new UnreadableException("there is no " + what + " " + file);
         } catch (AccessDeniedException _) {
@@ -52,8 +52,8 @@ public final class TextFile {
         } catch (IOException e) {
             throw new UnreadableException(name + " cannot be read: " + e.getMessage());
         }
-        if (bytes.length > MOST_BYTES) {
-            throw new UnreadableException(name + " is over " + (MOST_BYTES >> 10) + " KiB; is it the right file?");
+        if (bytes.length > MAX_BYTES) {
+            throw new UnreadableException(name + " is over " + (MAX_BYTES >> 10) + " KiB; is it the right file?");
         }
         CharBuffer text = CharBuffer.allocate(bytes.length);
         boolean malformed = charset.newDecoder().decode(ByteBuffer.wrap(bytes), text, true).isError();
@@ -71,7 +71,7 @@ public final class TextFile {
      *
      * @param in supports {@link InputStream#mark}
      */
-    public static Optional<Charset> unicode(InputStream in) throws IOException {
+    public static Optional<Charset> detectEncoding(InputStream in) throws IOException {
         in.mark(4);
         String head = HexFormat.of().formatHex(in.readNBytes(4));
         in.reset();

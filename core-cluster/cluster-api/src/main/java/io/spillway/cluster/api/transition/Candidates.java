@@ -30,7 +30,7 @@ public interface Candidates {
     List<ContainerEntry> containers(Optional<ContainerName> after, int limit) throws ObjectStoreException;
 
     /** Deleted containers whose files still exist. They may have a history. */
-    List<ContainerEntry> deleted();
+    List<ContainerEntry> deletedContainers();
 
     /** The ETag and attributes of a version, also of one that is set aside. */
     Optional<ObjectStat> stat(ContainerEntry container, Generation version) throws ObjectStoreException;
@@ -73,7 +73,7 @@ public interface Candidates {
     List<String> folderPrefixes(ContainerRef container, int depth, Optional<String> after) throws ObjectStoreException;
 
     /** Returns the container's object count, last change time and policy scan checkpoints. */
-    Standing standing(ContainerRef container) throws ObjectStoreException;
+    Standing scanState(ContainerRef container) throws ObjectStoreException;
 
     /** Decides whether an expiry deletes a current version or hides it. */
     Versioning versioning(ContainerRef container) throws ObjectStoreException;
@@ -91,10 +91,10 @@ public interface Candidates {
     Optional<StoredLifecycle> lifecycle(ContainerRef container) throws ObjectStoreException;
 
     /** Returns the versions that a policy must evaluate again, each once. */
-    Walk changed(ContainerRef container, Changed changed);
+    VersionCursor scanChanged(ContainerRef container, IncrementalScan changed);
 
     /** Durably saves a policy's scan checkpoint. Only those of the two latest policies are retained. */
-    void reviewed(ContainerRef container, Review review) throws ObjectStoreException;
+    void saveReview(ContainerRef container, Review review) throws ObjectStoreException;
 
     /** The facts of one current version, as a commit checks them again. */
     Optional<Candidate> current(ContainerRef container, ObjectKey key) throws ObjectStoreException;
@@ -110,34 +110,34 @@ public interface Candidates {
     }
 
     /** The facts of exactly this version, current or not. */
-    Optional<Candidate> exact(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException;
+    Optional<Candidate> findVersion(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException;
 
     /**
      * Returns up to {@code limit} noncurrent versions with data, including expired ones, in ID order after
      * {@code after}. Only an empty page marks the end.
      */
-    List<Candidate> former(ContainerRef container, Optional<VersionId> after, int limit) throws ObjectStoreException;
+    List<Candidate> noncurrentVersions(ContainerRef container, Optional<VersionId> after, int limit) throws ObjectStoreException;
 
     /**
      * Versions that are not current as policies judge them, and delete markers, by key, of each the latest first. A marker that
      * is the latest of its key is left out if other versions are behind it.
      */
-    PlacedWalk placed(ContainerRef container);
+    NoncurrentCursor scanNoncurrent(ContainerRef container);
 
     /** The place of a version among those of its key; empty if it is gone. */
-    Optional<Place> place(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException;
+    Optional<Place> versionPosition(ContainerRef container, ObjectKey key, VersionId version) throws ObjectStoreException;
 
     record Placed(Candidate version, Place place) {}
 
-    /** A {@link Walk} that also gives each version's position among the versions of its key. */
-    interface PlacedWalk {
+    /** A {@link VersionCursor} that also gives each version's position among the versions of its key. */
+    interface NoncurrentCursor {
         Optional<List<Placed>> next(int limit) throws ObjectStoreException;
     }
 
     record ContainerEntry(ContainerRef ref, AccountName account, ContainerName name) {}
 
     /** A cursor over versions that uses only short reads. Not thread-safe. */
-    interface Walk {
+    interface VersionCursor {
         /** Returns the next zero to {@code limit} versions, or an empty optional at the end. */
         Optional<List<Candidate>> next(int limit) throws ObjectStoreException;
     }
@@ -175,8 +175,8 @@ public interface Candidates {
      * @param since the checkpoint
      * @param instant the time at which rules are evaluated now; it may precede the checkpoint's
      */
-    record Changed(Predicate condition, List<Predicate.ElapsedIs> timed, Review since, Instant instant) {
-        public Changed {
+    record IncrementalScan(Predicate condition, List<Predicate.ElapsedIs> timed, Review since, Instant instant) {
+        public IncrementalScan {
             timed = List.copyOf(timed);
         }
     }
@@ -217,13 +217,13 @@ public interface Candidates {
         }
 
         /** Whether the version is local and has a protection copy in a target. */
-        public boolean hasCopy() {
+        public boolean hasProtectionCopy() {
             return local && !intended && target.isPresent();
         }
 
         /** The target to which it has been moved; empty if that holds a protecting copy. */
         public Optional<String> tieredTo() {
-            return target.filter(_ -> !hasCopy());
+            return target.filter(_ -> !hasProtectionCopy());
         }
     }
 

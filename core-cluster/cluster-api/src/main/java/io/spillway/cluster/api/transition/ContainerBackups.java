@@ -30,20 +30,20 @@ public interface ContainerBackups {
     long copyTo(ContainerRef container, Path file) throws ObjectStoreException, IOException;
 
     /**
-     * Writes a backup, with the guarantees and errors of {@link #copyTo(ContainerRef, Path)}. From its first backup on, a large
+     * Writes a backup, with the guarantees and errors of {@link #copyTo(ContainerRef, DecisionNode)}. From its first backup on, a large
      * container keeps track of its changes.
      *
      * @param since a recorded mark; the copy then has only the changes since, if they are still known
      * @param target gets the backup; that of a large container leaves out the inline objects that have moved there
      */
-    Copy copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline, String target)
+    BackupFile copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline, String target)
             throws ObjectStoreException, IOException;
 
     /** Estimates the size of a full backup of the container. */
-    long copyBytes(ContainerRef container) throws ObjectStoreException;
+    long estimateBackupBytes(ContainerRef container) throws ObjectStoreException;
 
     /** The date for a backup that begins now. Unlike the directory's time, it follows a clock that was corrected. */
-    Instant date();
+    Instant backupTime();
 
     /** Which inline objects have their bytes in a backup. */
     sealed interface InlineObjects {
@@ -81,7 +81,7 @@ public interface ContainerBackups {
     * @param mark lets a later backup build on this one; empty if changes are not tracked
     * @param compressible whether it belongs to a chain, at a format level whose restore decompresses backups
     */
-    record Copy(long sequence, Optional<Long> mark, boolean incremental, boolean compressible) {}
+    record BackupFile(long sequence, Optional<Long> mark, boolean incremental, boolean compressible) {}
 
     /**
      * A full backup and the increments on top of it. Recorded from format level 24 on.
@@ -102,11 +102,11 @@ public interface ContainerBackups {
      *
      * @throws ObjectStoreException.Unavailable if the container is gone or going; then the copy is of no use
      */
-    void record(ContainerRef container, RemoteObject backup, long sequence, Optional<Chain> chain)
+    void recordBackup(ContainerRef container, RemoteObject backup, long sequence, Optional<Chain> chain)
             throws ObjectStoreException;
 
     /** The newest backup in each target, as recorded. */
-    List<Recorded> recorded(ContainerRef container) throws ObjectStoreException;
+    List<Recorded> latestBackups(ContainerRef container) throws ObjectStoreException;
 
     /** The change that the last commit among these intents made; a backup without it does not release them. */
     long lastCommit(ContainerRef container, List<IntentId> committed) throws ObjectStoreException;

@@ -14,23 +14,23 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 
 /**
  * Expires versions by rule. An expired version is soft-deleted: clients do not see it and quotas do not count it, but
- * its data stays, and it can be undeleted for {@link #KEPT}. Then it is deleted permanently.
+ * its data stays, and it can be undeleted for {@link #UNDELETE_PERIOD}. Then it is deleted permanently.
  */
 public interface Expiry {
-    Duration KEPT = Duration.ofDays(7);
+    Duration UNDELETE_PERIOD = Duration.ofDays(7);
     /** The period over which the brake, which stops mass expiry, counts expired objects. */
-    Duration BRAKED = Duration.ofHours(24);
+    Duration BRAKE_WINDOW = Duration.ofHours(24);
     /**
-     * This many objects may always expire within {@link #BRAKED}, because a few objects are a large share of a small
+     * This many objects may always expire within {@link #BRAKE_WINDOW}, because a few objects are a large share of a small
      * bucket.
      */
-    int ALWAYS = 10;
+    int BRAKE_EXEMPT_OBJECTS = 10;
 
     /**
      * The rule that orders an expiry.
      *
      * @param version the policy version
-     * @param brake the percentage of the bucket that all rules together may expire within {@link #BRAKED}
+     * @param brake the percentage of the bucket that all rules together may expire within {@link #BRAKE_WINDOW}
      * @param keeper the change-log follower whose site replicas must survive. Nothing expires while it follows the
      *     bucket, and after the first expiry it never resumes automatically.
      */
@@ -60,7 +60,7 @@ public interface Expiry {
 
     /**
      * Expires versions by S3's rules: in a bucket with versions, a current one gets a delete marker; all else is set aside. Once the
-     * brake holds a version of a policy, nothing more expires by that one until {@link #allow}.
+     * brake holds a version of a policy, nothing more expires by that one until {@link #releaseBrake}.
      */
     Result expire(ContainerRef container, ByRule rule, List<Due> versions) throws ObjectStoreException;
 
@@ -88,28 +88,28 @@ public interface Expiry {
     record Position(ObjectKey key, VersionId version) {}
 
     /** Lists expired versions under the prefix after {@code after}, by key and version. A short page is the last. */
-    List<Expired> expired(ContainerRef container, String prefix, Optional<Position> after, int limit)
+    List<Expired> listExpired(ContainerRef container, String prefix, Optional<Position> after, int limit)
             throws ObjectStoreException;
 
     /**
-     * Undeletes versions, and exempts them from rules until {@code stays}. A version that a newer object has replaced
+     * Undeletes versions, and exempts them from rules until {@code exemptUntil}. A version that a newer object has replaced
      * stays soft-deleted.
      *
      * @return the undeleted versions
      */
-    List<VersionId> bringBack(ContainerRef container, List<VersionId> versions, Instant stays)
+    List<VersionId> undelete(ContainerRef container, List<VersionId> versions, Instant exemptUntil)
             throws ObjectStoreException;
 
     /** The number and size of soft-deleted versions that still use space, excluding those behind delete markers. */
     record Aside(long versions, long bytes) {}
 
-    Aside aside(ContainerRef container) throws ObjectStoreException;
+    Aside softDeletedUsage(ContainerRef container) throws ObjectStoreException;
 
     /** Permanently deletes soft-deleted versions now. Versions behind a delete marker stay in the bucket. */
-    void drop(ContainerRef container, List<VersionId> versions) throws ObjectStoreException;
+    void purge(ContainerRef container, List<VersionId> versions) throws ObjectStoreException;
 
     /** The versions of policies that the brake holds in this bucket now; none in one that is being removed. */
-    List<Held> held(ContainerRef container) throws ObjectStoreException;
+    List<Held> brakedPolicies(ContainerRef container) throws ObjectStoreException;
 
     record Held(String policy, long version, Instant since) {}
 
@@ -118,5 +118,5 @@ public interface Expiry {
      *
      * @return what was held; if nothing was, nothing changes
      */
-    List<Held> allow(ContainerRef container, Duration time) throws ObjectStoreException;
+    List<Held> releaseBrake(ContainerRef container, Duration time) throws ObjectStoreException;
 }

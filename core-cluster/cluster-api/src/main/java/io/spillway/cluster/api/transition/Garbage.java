@@ -23,11 +23,11 @@ public interface Garbage {
             throws ObjectStoreException;
 
     /** Returns up to {@code limit} notes due at {@code now}, after {@code after}, ordered by due time and ID. */
-    List<GarbageNote> due(ContainerRef container, Instant now, Optional<GarbageNote> after, int limit)
+    List<GarbageNote> dueNotes(ContainerRef container, Instant now, Optional<GarbageNote> after, int limit)
             throws ObjectStoreException;
 
-    /** Works like {@link #due}, but returns only notes about remote data. */
-    List<GarbageNote> remoteDue(ContainerRef container, Instant now, Optional<GarbageNote> after, int limit)
+    /** Works like {@link #dueNotes}, but returns only notes about remote data. */
+    List<GarbageNote> dueRemoteNotes(ContainerRef container, Instant now, Optional<GarbageNote> after, int limit)
             throws ObjectStoreException;
 
     /**
@@ -36,14 +36,14 @@ public interface Garbage {
      *
      * @param deadUntil when the {@link GarbageNote.DeadBytes} of a pack still in use becomes due
      */
-    Set<Long> giveUpShares(ContainerRef container, Collection<Long> notes, Instant deadUntil)
+    Set<Long> releasePackReferences(ContainerRef container, Collection<Long> notes, Instant deadUntil)
             throws ObjectStoreException;
 
     /**
      * Returns the live share of a pack with dead bytes. It is empty if none are dead, and while objects are leaving the
      * pack, because the rest may follow.
      */
-    Optional<Worn> worn(ContainerRef container, RemoteObject pack) throws ObjectStoreException;
+    Optional<Worn> packUtilisation(ContainerRef container, RemoteObject pack) throws ObjectStoreException;
 
     /**
      * A pack with dead bytes.
@@ -58,7 +58,7 @@ public interface Garbage {
     void removeExpired(ContainerRef container, long note) throws ObjectStoreException;
 
     /** Forgets notes whose bytes are gone. Settling a note twice has no effect. */
-    void settle(ContainerRef container, Collection<Long> notes) throws ObjectStoreException;
+    void removeNotes(ContainerRef container, Collection<Long> notes) throws ObjectStoreException;
 
     /** Writes back a note with a later due time and what was learnt: a refusal, or a first sight of absence. */
     void defer(ContainerRef container, GarbageNote note) throws ObjectStoreException;

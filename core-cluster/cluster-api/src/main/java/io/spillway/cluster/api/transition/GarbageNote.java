@@ -20,7 +20,7 @@ public sealed interface GarbageNote {
     /** Chunk files; due at once, and removed when nobody reads them. */
     record LocalChunks(long id, Instant due, List<ChunkReplica> replicas) implements GarbageNote {
         public LocalChunks {
-            replicas = replicas.stream().map(ChunkReplica::file).toList();
+            replicas = replicas.stream().map(ChunkReplica::withoutFragment).toList();
         }
     }
 
@@ -38,7 +38,7 @@ public sealed interface GarbageNote {
             this(id, due, remote, refusal, wayBack, Optional.empty());
         }
 
-        public List<WayBack> waysBack() {
+        public List<WayBack> previousLocations() {
             return Stream.concat(wayBack.stream(), moreWaysBack.stream().flatMap(List::stream)).toList();
         }
     }

@@ -15,7 +15,7 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
     /** The id of an intent: 32 lower-case hex digits, never used twice. Remote keys are derived from it. */
     public record IntentId(String value) {
         public IntentId {
-            HexId.require("intent id", value, 32);
+            HexId.requireValid("intent id", value, 32);
         }
 
         @Override
@@ -43,7 +43,7 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
             public static final String REFETCH = "refetch";
         }
 
-        default boolean names(String request) {
+        default boolean isRequest(String request) {
             return this instanceof ByRequest(String id, var _) && id.equals(request);
         }
     }
@@ -64,14 +64,14 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
              * The {@code keepLocal} value that marks a protection copy: the local data stays, and the commit ends the
              * intent. Needs format level 25.
              */
-            private static final Duration FOR_GOOD = Duration.ofDays(365_000);
+            private static final Duration KEEP_LOCAL_FOREVER = Duration.ofDays(365_000);
 
-            public static Tier copy(String target, String fingerprint, String storageClass) {
-                return new Tier(target, fingerprint, storageClass, FOR_GOOD);
+            public static Tier protectionCopy(String target, String fingerprint, String storageClass) {
+                return new Tier(target, fingerprint, storageClass, KEEP_LOCAL_FOREVER);
             }
 
-            public boolean copies() {
-                return keepLocal.equals(FOR_GOOD);
+            public boolean makesProtectionCopy() {
+                return keepLocal.equals(KEEP_LOCAL_FOREVER);
             }
 
             /** Creates a move from local volumes. */
@@ -97,7 +97,7 @@ public record Intent(IntentId id, ContainerRef container, Generation generation,
      */
     public record Generation(ObjectKey key, VersionId version, long length, String digest) {}
 
-    public boolean copies() {
-        return movement instanceof Movement.Tier tier && tier.copies();
+    public boolean makesProtectionCopy() {
+        return movement instanceof Movement.Tier tier && tier.makesProtectionCopy();
     }
 }

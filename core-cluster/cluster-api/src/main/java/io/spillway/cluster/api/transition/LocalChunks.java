@@ -23,7 +23,7 @@ public interface LocalChunks {
      * @return whether all data is present and passes its checksums
      * @throws ObjectStoreException.NoSuchVersion if the generation is no longer the object's
      */
-    boolean holds(ContainerRef container, Generation generation) throws ObjectStoreException;
+    boolean isIntact(ContainerRef container, Generation generation) throws ObjectStoreException;
 
     /**
      * Reads small versions whole from local volumes, each block checked.
@@ -39,7 +39,7 @@ public interface LocalChunks {
     boolean isLost(ContainerRef container, Generation generation) throws ObjectStoreException;
 
     /** Whether some of the version's local bytes were on volumes that are lost, while a target has them. It reads no chunk. */
-    boolean lacks(ContainerRef container, Generation generation) throws ObjectStoreException;
+    boolean needsRefetch(ContainerRef container, Generation generation) throws ObjectStoreException;
 
     /**
      * Returns whether each metachunk of a local version has its files, and whether its first MiB is intact.
@@ -75,7 +75,7 @@ public interface LocalChunks {
      * @return the write id for {@link TransitionState.Planned#fetch}
      * @throws ObjectStoreException.NoSuchVersion if the generation is no longer the object's
      */
-    String begin(ContainerRef container, Generation generation) throws ObjectStoreException;
+    String beginWrite(ContainerRef container, Generation generation) throws ObjectStoreException;
 
     /**
      * Writes the bytes of a version that is one metachunk as its storage policy asks, compares them with the stored length

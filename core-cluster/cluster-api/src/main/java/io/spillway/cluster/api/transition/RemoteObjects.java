@@ -19,26 +19,26 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 /** A container's remote objects, packed or single, each with its last verification. */
 public interface RemoteObjects {
     /** The page size keeps each read short. */
-    int PAGE = 1000;
+    int PAGE_SIZE = 1000;
 
     /** Returns up to {@code limit} remote objects with IDs above {@code after}, in order. IDs are positive. */
     List<Held> page(ContainerRef container, long after, int limit) throws ObjectStoreException;
 
     /** Returns the container's usage by target name, excluding garbage. */
-    default Map<String, Amount> byTarget(ContainerRef container) throws ObjectStoreException {
-        return byTarget(container, _ -> true);
+    default Map<String, RemoteUsage> usageByTarget(ContainerRef container) throws ObjectStoreException {
+        return usageByTarget(container, _ -> true);
     }
 
     /** Returns the usage by target name of the remote objects that match the predicate. */
-    default Map<String, Amount> byTarget(ContainerRef container, Predicate<RemoteObject> counted)
+    default Map<String, RemoteUsage> usageByTarget(ContainerRef container, Predicate<RemoteObject> counted)
             throws ObjectStoreException {
-        Map<String, Amount> amounts = new HashMap<>();
-        List<Held> page = page(container, 0, PAGE);
+        Map<String, RemoteUsage> amounts = new HashMap<>();
+        List<Held> page = page(container, 0, PAGE_SIZE);
         while (!page.isEmpty()) {
             page.stream().filter(held -> held.versions() > 0 && counted.test(held.object()))
                     .forEach(held -> amounts.merge(held.object().target(),
-                            new Amount(held.versions(), 1, held.object().length()), Amount::plus));
-            page = page(container, page.getLast().id(), PAGE);
+                            new RemoteUsage(held.versions(), 1, held.object().length()), RemoteUsage::plus));
+            page = page(container, page.getLast().id(), PAGE_SIZE);
         }
         return amounts;
     }
@@ -50,21 +50,21 @@ public interface RemoteObjects {
      * @param remoteObjects the number of remote objects that hold them
      * @param bytes the size of those remote objects, including dead bytes
      */
-    record Amount(long objects, long remoteObjects, long bytes) {
-        public static final Amount NOTHING = new Amount(0, 0, 0);
+    record RemoteUsage(long objects, long remoteObjects, long bytes) {
+        public static final RemoteUsage NOTHING = new RemoteUsage(0, 0, 0);
 
-        public Amount plus(Amount other) {
-            return new Amount(objects + other.objects, remoteObjects + other.remoteObjects, bytes + other.bytes);
+        public RemoteUsage plus(RemoteUsage other) {
+            return new RemoteUsage(objects + other.objects, remoteObjects + other.remoteObjects, bytes + other.bytes);
         }
     }
 
     /** Returns a page of the remote objects whose last verification failed. */
-    List<Held> doubtful(ContainerRef container, long after, int limit) throws ObjectStoreException;
+    List<Held> listFailedVerification(ContainerRef container, long after, int limit) throws ObjectStoreException;
 
     Optional<Held> find(ContainerRef container, long id) throws ObjectStoreException;
 
     /** Returns the remote object that holds the version's data, if any. */
-    Optional<Held> holding(ContainerRef container, VersionId version) throws ObjectStoreException;
+    Optional<Held> findByVersion(ContainerRef container, VersionId version) throws ObjectStoreException;
 
     /**
      * The versions that are read from these remote objects, expired ones too. It reads the container from its newest version backwards,
@@ -79,7 +79,7 @@ public interface RemoteObjects {
     OptionalLong lastChangeIfLocking(ContainerRef container) throws ObjectStoreException;
 
     /** Goes through all versions of the container, for the remote objects of those under compliance retention. */
-    RetainedWalk retained(ContainerRef container);
+    RetainedWalk scanRetained(ContainerRef container);
 
     /** The latest end of a compliance retention that is in force among these versions. */
     Optional<Instant> retainedUntil(ContainerRef container, List<Generation> versions) throws ObjectStoreException;
@@ -94,7 +94,7 @@ public interface RemoteObjects {
     }
 
     /** Saves verification results, ignoring those of objects that no longer exist. */
-    void note(ContainerRef container, List<Note> notes) throws ObjectStoreException;
+    void saveVerifications(ContainerRef container, List<Note> notes) throws ObjectStoreException;
 
     /**
      * A remote object that versions or a garbage note refer to.

@@ -26,7 +26,7 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
  * returns.
  */
 public interface Transitions {
-    /** The end time of a permanent {@link #stay}: the last instant with a four-digit year. */
+    /** The end time of a permanent {@link #pinLocal}: the last instant with a four-digit year. */
     Instant FOREVER = Instant.parse("9999-12-31T23:59:59.999Z");
 
     /**
@@ -44,7 +44,7 @@ public interface Transitions {
      *
      * @return the reservation ID to pass to the commit
      */
-    long expect(ContainerRef container, String target, String fingerprint, Attempt attempt, Instant due)
+    long reservePackKey(ContainerRef container, String target, String fingerprint, Attempt attempt, Instant due)
             throws ObjectStoreException;
 
     /**
@@ -60,18 +60,18 @@ public interface Transitions {
     /**
      * A verified pack to commit.
      *
-     * @param expected the ID that {@link #expect} returned
+     * @param reservationId the ID that {@link #reservePackKey} returned
      * @param entries the number of entries, including versions that will no longer be committed
      * @param filled the bytes of those entries, excluding those committed later
      * @param deadUntil when the pack is compacted if it has dead bytes
-     * @param intents at most {@value #MOST} {@code Planned} intents of one container, each for a version with one
+     * @param intents at most {@value #MAX_INTENTS} {@code Planned} intents of one container, each for a version with one
      *     metachunk
      * @param places each version's position in the pack
      */
-    record SharedPack(long expected, RemoteObject remote, Evidence evidence, Instant releaseDue, int entries,
+    record SharedPack(long reservationId, RemoteObject remote, Evidence evidence, Instant releaseDue, int entries,
             long filled, Instant deadUntil, List<Intent> intents, List<PackEntry> places) {
         /** No target may be configured with more versions per pack. */
-        public static final int MOST = 4096;
+        public static final int MAX_INTENTS = 4096;
 
         public SharedPack {
             intents = List.copyOf(intents);
@@ -80,7 +80,7 @@ public interface Transitions {
 
         /** Returns a range of the versions, for a commit in parts. Later versions do not count as dead yet. */
         public SharedPack part(int from, int to) {
-            return new SharedPack(expected, remote, evidence, releaseDue, entries,
+            return new SharedPack(reservationId, remote, evidence, releaseDue, entries,
                     filled - PackEntry.bytes(places.subList(to, places.size())), deadUntil, intents.subList(from, to),
                     places.subList(from, to));
         }
@@ -92,17 +92,17 @@ public interface Transitions {
      *
      * @return the number of versions moved; the others had already left the old pack
      */
-    long repack(Rewritten pack) throws ObjectStoreException;
+    long repack(CompactedPack pack) throws ObjectStoreException;
 
     /**
      * What was alive in a pack, in a new one.
      *
      * @param storageClass that it has, and its objects from now on
-     * @param formers the packs that the versions leave; several only from format level 25 on
-    * @param expected and the rest as in {@link SharedPack}
+     * @param oldPacks the packs that the versions leave; several only from format level 25 on
+    * @param reservationId and the rest as in {@link SharedPack}
      * @param versions one list of {@link #partition}
      */
-    record Rewritten(ContainerRef container, String storageClass, long expected, List<RemoteObject> formers,
+    record CompactedPack(ContainerRef container, String storageClass, long reservationId, List<RemoteObject> oldPacks,
             RemoteObject remote, Evidence evidence, Instant deadUntil, List<Generation> versions,
             List<PackEntry> places) {
         private static final int COMMAND_BYTES = 128 << 10;
@@ -113,8 +113,8 @@ public interface Transitions {
             return Batches.byWeight(versions, version -> version.key().utf8().length + BYTES_BESIDE_KEY, COMMAND_BYTES);
         }
 
-        public Rewritten {
-            formers = List.copyOf(formers);
+        public CompactedPack {
+            oldPacks = List.copyOf(oldPacks);
             versions = List.copyOf(versions);
             places = List.copyOf(places);
         }
@@ -126,23 +126,23 @@ public interface Transitions {
      *
      * @return false if the object is gone or replaced, or the new mirror came too late
      */
-    boolean moveCopy(MovedCopy copy) throws ObjectStoreException;
+    boolean moveMirror(MovedMirror copy) throws ObjectStoreException;
 
     /**
      * A mirror that was copied to another target and verified there.
      *
      * @param pack the remote object's ID
-     * @param expected the ID that {@link #expect} returned
+     * @param reservationId the ID that {@link #reservePackKey} returned
      * @param copy the upload of the new mirror
      * @param former the object in the old pair of targets
      * @param remote the object in the new pair
      * @param left the obsolete mirror
      * @param versions the versions in it; any that is omitted keeps the old target's name
      */
-    record MovedCopy(ContainerRef container, long pack, long expected, Attempt copy, RemoteObject former,
+    record MovedMirror(ContainerRef container, long pack, long reservationId, Attempt copy, RemoteObject former,
             RemoteObject remote, RemoteObject left, String storageClass, Evidence evidence,
             List<Generation> versions) {
-        public MovedCopy {
+        public MovedMirror {
             versions = List.copyOf(versions);
         }
     }
@@ -162,10 +162,10 @@ public interface Transitions {
     /**
      * Releases committed intents of one container, as {@link #advance} does with one.
      *
-     * @param again what the target answered just now of the pack that they share
+     * @param freshEvidence what the target answered just now of the pack that they share
      * @return those that were released; the others were overwritten, or wait for a backup
      */
-    Set<IntentId> release(List<Intent> committed, Evidence again) throws ObjectStoreException;
+    Set<IntentId> release(List<Intent> committed, Evidence freshEvidence) throws ObjectStoreException;
 
     /**
      * Moves an intent on, if it is still exactly as given and {@code next} follows its state.
@@ -183,7 +183,7 @@ public interface Transitions {
      * Keeps rules from tiering these versions before {@code until}, replacing any earlier pin. Missing versions are
      * skipped, and a new version starts unpinned.
      */
-    void stay(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException;
+    void pinLocal(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException;
 
     /**
      * Assigns another storage policy to the versions. The data is converted later, and stays readable. Versions that
@@ -192,7 +192,7 @@ public interface Transitions {
      * @param judged the versions as the rule saw them
      * @return the number of versions changed
      */
-    long store(ContainerRef container, StoragePolicyName storagePolicy, List<Candidate> judged)
+    long setStoragePolicy(ContainerRef container, StoragePolicyName storagePolicy, List<Candidate> judged)
             throws ObjectStoreException;
 
     Optional<Intent> find(ContainerRef container, IntentId id) throws ObjectStoreException;
@@ -204,7 +204,7 @@ public interface Transitions {
     List<ContainerRef> containersWithOpenIntents(Optional<ContainerRef> after, int limit) throws ObjectStoreException;
 
     /** Returns up to {@code limit} of the container's intents, open or finished, in ID order after {@code after}. */
-    List<Intent> all(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException;
+    List<Intent> listIntents(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException;
 
     /**
      * Returns up to {@code limit} cohorts of all intents, by number after {@code after}. Numbers start at 1. An intent
@@ -222,13 +222,13 @@ public interface Transitions {
     List<Cohort> openCohorts(ContainerRef container, long after, int limit) throws ObjectStoreException;
 
     /** Returns up to {@code limit} open intents, in ID order after {@code after}. */
-    List<Intent> open(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException;
+    List<Intent> openIntents(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException;
 
     /**
-     * Examines a page of {@link #open} intents, and leaves out those whose release is due after {@code releasedBy}.
+     * Examines a page of {@link #openIntents} intents, and leaves out those whose release is due after {@code releasedBy}.
      * Only a member of the container's metadata group may ask.
      */
-    DueIntents due(ContainerRef container, Optional<IntentId> after, int limit, Instant releasedBy)
+    DueIntents dueIntents(ContainerRef container, Optional<IntentId> after, int limit, Instant releasedBy)
             throws ObjectStoreException;
 
     /**

@@ -86,12 +86,12 @@ public interface ClusterView {
      * One version of an object and where its bytes are.
      *
      * @param account that owns the container
-     * @param versions the latest ones of its key, at most {@value #VERSIONS}, and delete markers
+     * @param versions the latest ones of its key, at most {@value #MAX_VERSIONS}, and delete markers
      * @param metachunks in order; together they cover the object, and an empty object has none
      */
     public record ObjectPlacement(AccountName account, ObjectStat stat, List<VersionListing.Entry> versions,
             List<Metachunk> metachunks) {
-        public static final int VERSIONS = 20;
+        public static final int MAX_VERSIONS = 20;
 
         public ObjectPlacement {
             versions = List.copyOf(versions);

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.line.pace.Ticker;
@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A job that counts to three. Each test makes something happen in the middle of a step. */
 class JobRunnerTest implements JobContract, Ticker {
-    private final KeptTexts texts = new KeptTexts.InMemoryTexts();
+    private final StateStore texts = new StateStore.InMemoryStateStore();
     private final AtomicLong now = new AtomicLong();
     private final AtomicInteger ids = new AtomicInteger();
     private final Counters runner = new Counters();
@@ -39,7 +39,7 @@ class JobRunnerTest implements JobContract, Ticker {
         }
 
         @Override
-        public Counter in(JobState next, Optional<String> why) {
+        public Counter withState(JobState next, Optional<String> why) {
             return new Counter(id, next, count, why);
         }
     }
@@ -61,12 +61,12 @@ class JobRunnerTest implements JobContract, Ticker {
         }
 
         @Override
-        protected boolean retries(JobRun<Counter> run, Exception failure) {
+        protected boolean shouldRetry(JobRun<Counter> run, Exception failure) {
             return failure instanceof ConnectException;
         }
 
         @Override
-        protected PeriodicTask.Work steps(JobRun<Counter> run) {
+        protected PeriodicTask.Work createStep(JobRun<Counter> run) {
             return () -> {
                 inStep.run();
                 run.checkpoint(job -> new Counter(job.id, job.count == 2 ? JobState.DONE : job.state, job.count + 1,
@@ -122,7 +122,7 @@ class JobRunnerTest implements JobContract, Ticker {
     @Test
     void theLastStepDoesNotUndoACancellation() throws Exception {
         assertThat(runWith(() -> {
-            if (runner.stored("1").count == 2) {
+            if (runner.loadJob("1").count == 2) {
                 runner.control("1", JobAction.CANCEL);
             }
         })).isEqualTo("CANCELLED 2");
@@ -135,8 +135,8 @@ class JobRunnerTest implements JobContract, Ticker {
 
     @Test
     void aLeaderThatReturnsOverwritesNothingOfTheOneInBetween() throws Exception {
-        assertThat(runWith(() -> texts.keep("1", "CANCELLED 2"))).isEqualTo("CANCELLED 2");
-        assertThat(runWith(() -> texts.forget("2"))).isEqualTo("none");
+        assertThat(runWith(() -> texts.save("1", "CANCELLED 2"))).isEqualTo("CANCELLED 2");
+        assertThat(runWith(() -> texts.delete("2"))).isEqualTo("none");
     }
 
     @Test
@@ -188,18 +188,18 @@ class JobRunnerTest implements JobContract, Ticker {
     void theHistoryIsStoredFromLevel25On() throws Exception {
         var level = new AtomicReference<>(FormatLevel.V24);
         var history = new JobHistory(texts, level::get);
-        history.keep("job", "running");
-        assertThat(texts.all("")).isEmpty();
+        history.save("job", "running");
+        assertThat(texts.list("")).isEmpty();
         assertThat(history.find("job")).contains("running");
 
         level.set(FormatLevel.V25);
-        history.keep("job", "done");
-        assertThat(history.all("")).isEqualTo(texts.all("")).containsEntry("job", "done");
+        history.save("job", "done");
+        assertThat(history.list("")).isEqualTo(texts.list("")).containsEntry("job", "done");
     }
 
     @Test
     void anUnreadableRowStopsNoOtherJobAndStaysUntilItIsDeleted() throws Exception {
-        texts.keep("9", "garbage");
+        texts.save("9", "garbage");
 
         assertThat(runWith(() -> {})).isEqualTo("DONE 3");
         assertThat(runner.list()).extracting(Counter::id).containsExactly("1");
@@ -210,13 +210,13 @@ class JobRunnerTest implements JobContract, Ticker {
         assertThatThrownBy(() -> runner.deleteUnreadable("1")).isInstanceOf(JobRefusedException.class);
 
         runner.deleteUnreadable("9");
-        assertThat(texts.all("")).containsOnlyKeys("1");
+        assertThat(texts.list("")).containsOnlyKeys("1");
     }
 
     @Test
     void anUnreadableOrderCountsAsAPause() throws Exception {
-        texts.keep("job/repair", "garbage");
+        texts.save("job/repair", "garbage");
 
-        assertThat(JobOrder.of(texts, "repair").isPaused()).isTrue();
+        assertThat(RecurringJobSettings.of(texts, "repair").isPaused()).isTrue();
     }
 }

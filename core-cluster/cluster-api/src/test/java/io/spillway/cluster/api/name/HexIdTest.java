@@ -16,9 +16,9 @@ class HexIdTest {
         Random random = new Random(5);
         String before = "";
         for (long time = 0; time < 1L << 47; time = 2 * time + 1) {
-            String id = HexId.inOrderOfTime(time, random);
+            String id = HexId.timeOrdered(time, random);
             assertThat(id).isGreaterThan(before);
-            assertThatCode(() -> HexId.require("id", id, 32)).doesNotThrowAnyException();
+            assertThatCode(() -> HexId.requireValid("id", id, 32)).doesNotThrowAnyException();
             before = id;
         }
     }
@@ -27,13 +27,13 @@ class HexIdTest {
     void twoOfOneMomentDiffer() {
         Random random = new Random(5);
 
-        assertThat(HexId.inOrderOfTime(1, random)).isNotEqualTo(HexId.inOrderOfTime(1, random));
+        assertThat(HexId.timeOrdered(1, random)).isNotEqualTo(HexId.timeOrdered(1, random));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "abc", "abcde", "ABCD", "abcg", "abc/", "abc:", "abc`", "ab\u0660d"})
     void whatIsNotThatManyDigitsIsRefused(String value) {
-        assertThatThrownBy(() -> HexId.require("trial id", value, 4)).isInstanceOf(IllegalArgumentException.class)
+        assertThatThrownBy(() -> HexId.requireValid("trial id", value, 4)).isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("trial id \"" + value + "\" is not 4 lower-case hex digits");
     }
 }

@@ -174,14 +174,14 @@ public interface AuthorisationContract extends StoreFixture {
         TAG(Action.TAG_OBJECT) {
             @Override
             void run(Scene at, ObjectStore store, RequestContext as) throws Exception {
-                store.tag(as, at.tenant().ref("object"), Tags.NONE);
+                store.setTags(as, at.tenant().ref("object"), Tags.NONE);
             }
         },
         SET_LOCKS(Action.LOCK_CONTAINER) {
             @Override
             void run(Scene at, ObjectStore store, RequestContext as) throws Exception {
                 try {
-                    store.setObjectLock(as, at.tenant().container(), ObjectLock.Settings.PLAIN);
+                    store.setObjectLock(as, at.tenant().container(), ObjectLock.Settings.NO_DEFAULT_RETENTION);
                 } catch (ObjectStoreException.WrongVersioning _) {
                     // Told only to who may lock the container.
                 }
@@ -191,7 +191,7 @@ public interface AuthorisationContract extends StoreFixture {
             @Override
             void run(Scene at, ObjectStore store, RequestContext as) throws Exception {
                 try {
-                    store.lock(as, at.tenant().ref("object"), new ObjectLock.Change.Hold(ObjectLock.LegalHold.OFF),
+                    store.changeLock(as, at.tenant().ref("object"), new ObjectLock.Change.Hold(ObjectLock.LegalHold.OFF),
                             ObjectLock.Bypass.NONE);
                 } catch (ObjectStoreException.NotLocking _) {
                     // Told only to who may lock the object.

@@ -84,7 +84,7 @@ public final class BytesSource implements ObjectSource {
     }
 
     @Override
-    public Map<ChecksumAlgorithm, byte[]> expected() {
+    public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
         if (!ended) {
             throw new AssertionError("the checksums were asked for before the body's end, where trailers come");
         }

@@ -83,8 +83,8 @@ public interface ConcurrencyContract extends StoreFixture {
         }
 
         @Override
-        public Map<ChecksumAlgorithm, byte[]> expected() {
-            return body.expected();
+        public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
+            return body.expectedChecksums();
         }
     }
 
@@ -216,7 +216,7 @@ public interface ConcurrencyContract extends StoreFixture {
         assertThat(new String(tenant.read("counter"), StandardCharsets.UTF_8))
                 .isEqualTo(String.valueOf(successes.stream().mapToInt(Integer::intValue).sum()));
         for (Map.Entry<VersionId, String> version : named.entrySet()) {
-            try (ObjectContent content = store().get(tenant.context(), tenant.ref("key").at(version.getKey()))) {
+            try (ObjectContent content = store().get(tenant.context(), tenant.ref("key").atVersion(version.getKey()))) {
                 assertThat(Tenant.drain(content, 100)).isEqualTo(Tenant.text(version.getValue()));
             }
         }

@@ -206,7 +206,7 @@ public interface ContainersContract extends StoreFixture {
         try (ObjectContent content = store().get(tenant.context(), tenant.ref("logs/a"))) {
             assertThat(content.stat().expires()).isPresent();
         }
-        assertThat(store().stat(tenant.context(), tenant.ref("logs/a").at(first.version())).expires())
+        assertThat(store().stat(tenant.context(), tenant.ref("logs/a").atVersion(first.version())).expires())
                 .as("of an old version").isEmpty();
         assertThat(tenant.put("other", "3").expires()).isEmpty();
         MultipartUploads.CompletedPart part = tenant.putPart(upload, 1, Tenant.text("4"));

@@ -146,7 +146,7 @@ final class InMemoryContainer {
 
     /** The same with the time at which a lifecycle rule expires it. */
     ObjectStat current(ObjectStat stat) {
-        return lifecycle.map(stored -> stat.under(stored.deadlines())).orElse(stat);
+        return lifecycle.map(stored -> stat.withExpiry(stored.deadlines())).orElse(stat);
     }
 
     /** A stat as readers get it. */

@@ -185,7 +185,7 @@ public final class InMemoryObjectStore implements ObjectStore {
         createContainer(context, name, storagePolicy);
         InMemoryContainer container = container(name);
         container.versioning = Versioning.ENABLED;
-        container.locking = Optional.of(ObjectLock.Settings.PLAIN);
+        container.locking = Optional.of(ObjectLock.Settings.NO_DEFAULT_RETENTION);
     }
 
     @Override
@@ -208,7 +208,7 @@ public final class InMemoryObjectStore implements ObjectStore {
     }
 
     @Override
-    public synchronized void lock(RequestContext context, ObjectRef ref, ObjectLock.Change change, Bypass bypass)
+    public synchronized void changeLock(RequestContext context, ObjectRef ref, ObjectLock.Change change, Bypass bypass)
             throws ObjectStoreException {
         InMemoryContainer container = enter(context, Action.LOCK_OBJECT, ref.container(), ref.key());
         if (container.locking.isEmpty()) {
@@ -314,7 +314,7 @@ public final class InMemoryObjectStore implements ObjectStore {
         synchronized (this) {
             enter(context, Action.WRITE_OBJECT, request.container(), request.key());
             requirePolicy(request.storagePolicy());
-            requireLockable(request.container(), request.lock(), source.isChecked());
+            requireLockable(request.container(), request.changeLock(), source.hasChecksum());
         }
         ReceivedBody body = ReceivedBody.receive(source, request.checksums());
         synchronized (this) {
@@ -338,8 +338,8 @@ public final class InMemoryObjectStore implements ObjectStore {
         PutRequest written = new PutRequest(request.container(), request.key(),
                 request.replacement().orElse(source.stat().attributes()),
                 request.tags().orElse(source.stat().tags()), request.checksums(),
-                request.storagePolicy(), request.condition(), request.lock());
-        requireLockable(request.container(), request.lock(), true);
+                request.storagePolicy(), request.condition(), request.changeLock());
+        requireLockable(request.container(), request.changeLock(), true);
         ObjectStat stat = describe(written, source.stat().size(), source.stat().etag(), checksums,
                 source.stat().partSizes());
         return commit(request.condition(),
@@ -353,7 +353,7 @@ public final class InMemoryObjectStore implements ObjectStore {
     }
 
     @Override
-    public synchronized void tag(RequestContext context, ObjectRef ref, Tags tags) throws ObjectStoreException {
+    public synchronized void setTags(RequestContext context, ObjectRef ref, Tags tags) throws ObjectStoreException {
         InMemoryContainer container = enter(context, Action.TAG_OBJECT, ref.container(), ref.key());
         InMemoryContainer.StoredObject object = container.find(ref);
         ObjectStat stat = object.stat();
@@ -397,7 +397,7 @@ public final class InMemoryObjectStore implements ObjectStore {
             throws ObjectStoreException {
         InMemoryContainer container = enter(context, Action.BEGIN_UPLOAD, request.container(), request.key());
         requirePolicy(request.storagePolicy());
-        requireLockable(request.container(), request.lock(), true);
+        requireLockable(request.container(), request.changeLock(), true);
         UploadId id = new UploadId(VersionId.next(clock.millis(), random).value());
         container.uploads.put(id.value(), new InMemoryUpload(id, request, kind, now()));
         return id;
@@ -410,7 +410,7 @@ public final class InMemoryObjectStore implements ObjectStore {
         synchronized (this) {
             PutRequest begun = enter(context, Action.WRITE_OBJECT, ref.container(), ref.key()).find(ref).request();
             asked = begun.checksums();
-            requireLockable(ref.container(), begun.lock(), source.isChecked());
+            requireLockable(ref.container(), begun.changeLock(), source.hasChecksum());
         }
         ReceivedBody body = ReceivedBody.receive(source, asked);
         synchronized (this) {
@@ -557,13 +557,13 @@ public final class InMemoryObjectStore implements ObjectStore {
     private ObjectStat describe(PutRequest request, long size, String etag, List<Checksum> checksums,
             List<Long> partSizes) throws ObjectStoreException {
         ObjectRef ref = ObjectRef.current(request.container(), request.key())
-                .at(VersionId.next(clock.millis(), random));
+                .atVersion(VersionId.next(clock.millis(), random));
         StoragePolicyName policy = request.storagePolicy()
                 .or(() -> containers.get(request.container()).stat.storagePolicy()).orElse(policies.getFirst());
         return new ObjectStat(ref, Optional.empty(), size, etag, now(), request.attributes(), request.tags(), checksums,
                 policy,
                 ObjectStat.STANDARD,
-                partSizes, request.lock());
+                partSizes, request.changeLock());
     }
 
     private void requirePolicy(Optional<StoragePolicyName> policy) throws ObjectStoreException {

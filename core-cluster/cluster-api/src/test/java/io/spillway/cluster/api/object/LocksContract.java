@@ -33,7 +33,7 @@ public interface LocksContract extends StoreFixture {
     private Tenant locking() throws ObjectStoreException {
         Tenant tenant = tenant();
         store().setVersioning(tenant.context(), tenant.container(), Versioning.ENABLED);
-        store().setObjectLock(tenant.context(), tenant.container(), ObjectLock.Settings.PLAIN);
+        store().setObjectLock(tenant.context(), tenant.container(), ObjectLock.Settings.NO_DEFAULT_RETENTION);
         return tenant;
     }
 
@@ -47,11 +47,11 @@ public interface LocksContract extends StoreFixture {
 
     private void retain(Tenant tenant, ObjectRef ref, Mode mode, Instant until, Bypass bypass)
             throws ObjectStoreException {
-        store().lock(tenant.context(), ref, new Change.Retain(Optional.of(new Retention(mode, until))), bypass);
+        store().changeLock(tenant.context(), ref, new Change.Retain(Optional.of(new Retention(mode, until))), bypass);
     }
 
     private void hold(Tenant tenant, ObjectRef ref, LegalHold hold) throws ObjectStoreException {
-        store().lock(tenant.context(), ref, new Change.Hold(hold), Bypass.NONE);
+        store().changeLock(tenant.context(), ref, new Change.Hold(hold), Bypass.NONE);
     }
 
     private void delete(Tenant tenant, ObjectRef ref, Bypass bypass) throws ObjectStoreException {
@@ -65,7 +65,7 @@ public interface LocksContract extends StoreFixture {
     @Test
     default void aLockedVersionOutlivesOverwritesAndDeletes() throws Exception {
         Tenant tenant = locking();
-        ObjectRef first = tenant.put(tenant.request("a").locked(retained(Mode.COMPLIANCE, in(1))), Tenant.text("one"))
+        ObjectRef first = tenant.put(tenant.request("a").withLock(retained(Mode.COMPLIANCE, in(1))), Tenant.text("one"))
                 .ref();
 
         tenant.put("a", "two");
@@ -88,7 +88,7 @@ public interface LocksContract extends StoreFixture {
         for (Bypass bypass : Bypass.values()) {
             assertLocked(() -> retain(tenant, ref, Mode.COMPLIANCE, in(9), bypass));
             assertLocked(() -> retain(tenant, ref, Mode.GOVERNANCE, in(11), bypass));
-            assertLocked(() -> store().lock(tenant.context(), ref, new Change.Retain(Optional.empty()), bypass));
+            assertLocked(() -> store().changeLock(tenant.context(), ref, new Change.Retain(Optional.empty()), bypass));
         }
         assertThat(tenant.stat("a").lock()).isEqualTo(retained(Mode.COMPLIANCE, until));
         retain(tenant, ref, Mode.COMPLIANCE, in(11), Bypass.NONE);
@@ -129,7 +129,7 @@ public interface LocksContract extends StoreFixture {
         assertThat(held).usingRecursiveComparison().ignoringFields("lock").isEqualTo(written);
         assertLocked(() -> delete(tenant, written.ref(), Bypass.GOVERNANCE));
         // Tags are none of the lock's business.
-        store().tag(tenant.context(), written.ref(), new Tags(Map.of("a", "b")));
+        store().setTags(tenant.context(), written.ref(), new Tags(Map.of("a", "b")));
 
         authoriser().deny(Action.BYPASS_GOVERNANCE);
         try {
@@ -159,7 +159,7 @@ public interface LocksContract extends StoreFixture {
                 Optional.empty(), Optional.empty(), Set.of(), Optional.empty(), WriteCondition.ALWAYS));
         UploadRef upload = tenant.createUpload("parts");
         tenant.complete(upload, tenant.putPart(upload, 1, Tenant.text("part")));
-        tenant.put(tenant.request("own").locked(retained(Mode.COMPLIANCE, in(1))), Tenant.text("own"));
+        tenant.put(tenant.request("own").withLock(retained(Mode.COMPLIANCE, in(1))), Tenant.text("own"));
 
         for (String key : new String[]{"put", "copy", "parts"}) {
             Retention retention = tenant.stat(key).lock().retention().orElseThrow();
@@ -178,14 +178,14 @@ public interface LocksContract extends StoreFixture {
         ObjectLock lock = new ObjectLock(Optional.of(new Retention(Mode.GOVERNANCE, in(1))),
                 Optional.of(LegalHold.ON));
 
-        UploadRef upload = tenant.createUpload(tenant.request("a").locked(lock), Checksum.Kind.COMPOSITE);
+        UploadRef upload = tenant.createUpload(tenant.request("a").withLock(lock), Checksum.Kind.COMPOSITE);
         tenant.complete(upload, tenant.putPart(upload, 1, Tenant.text("part")));
         CopyRequest copy = new CopyRequest(tenant.ref("a"), tenant.container(), tenant.ref("b").key(),
                 Optional.empty(), Optional.empty(), Set.of(), Optional.empty(), WriteCondition.ALWAYS);
         store().copy(tenant.context(), copy);
         store().copy(tenant.context(), new CopyRequest(tenant.ref("a"), tenant.container(), tenant.ref("c").key(),
                 Optional.empty(), Optional.empty(), Set.of(), Optional.empty(), WriteCondition.ALWAYS)
-                .locked(lock));
+                .withLock(lock));
 
         assertThat(tenant.stat("a").lock()).isEqualTo(lock);
         assertThat(tenant.stat("b").lock()).isEqualTo(ObjectLock.NONE);
@@ -200,18 +200,18 @@ public interface LocksContract extends StoreFixture {
         assertThat(store().objectLock(tenant.context(), tenant.container())).isEmpty();
 
         assertThatExceptionOfType(ObjectStoreException.WrongVersioning.class).isThrownBy(
-                () -> store().setObjectLock(tenant.context(), tenant.container(), ObjectLock.Settings.PLAIN));
+                () -> store().setObjectLock(tenant.context(), tenant.container(), ObjectLock.Settings.NO_DEFAULT_RETENTION));
         assertThatExceptionOfType(ObjectStoreException.NotLocking.class)
                 .isThrownBy(() -> hold(tenant, ref, LegalHold.ON));
         assertThatExceptionOfType(ObjectStoreException.NotLocking.class)
-                .isThrownBy(() -> tenant.put(tenant.request("b").locked(lock), Tenant.text("b")));
+                .isThrownBy(() -> tenant.put(tenant.request("b").withLock(lock), Tenant.text("b")));
         assertThatExceptionOfType(ObjectStoreException.NotLocking.class)
-                .isThrownBy(() -> tenant.createUpload(tenant.request("b").locked(lock), Checksum.Kind.COMPOSITE));
+                .isThrownBy(() -> tenant.createUpload(tenant.request("b").withLock(lock), Checksum.Kind.COMPOSITE));
 
         Tenant other = tenant.in(Tenant.freshName());
         store().createLockingContainer(other.context(), other.container(), Optional.empty());
         assertThat(store().versioning(other.context(), other.container())).isEqualTo(Versioning.ENABLED);
-        assertThat(store().objectLock(other.context(), other.container())).contains(ObjectLock.Settings.PLAIN);
+        assertThat(store().objectLock(other.context(), other.container())).contains(ObjectLock.Settings.NO_DEFAULT_RETENTION);
         assertThatExceptionOfType(ObjectStoreException.WrongVersioning.class)
                 .isThrownBy(() -> store().setVersioning(other.context(), other.container(), Versioning.SUSPENDED));
         assertThat(store().versioning(other.context(), other.container())).isEqualTo(Versioning.ENABLED);
@@ -227,9 +227,9 @@ public interface LocksContract extends StoreFixture {
                 .isThrownBy(() -> retain(tenant, ref, Mode.COMPLIANCE, in(36_501), Bypass.NONE))
                 .withMessageContaining("36500 days at most");
         assertThatExceptionOfType(ObjectStoreException.RetentionTooLong.class)
-                .isThrownBy(() -> tenant.put(tenant.request("b").locked(tooLong), Tenant.text("b")));
+                .isThrownBy(() -> tenant.put(tenant.request("b").withLock(tooLong), Tenant.text("b")));
         assertThatExceptionOfType(ObjectStoreException.RetentionTooLong.class)
-                .isThrownBy(() -> tenant.createUpload(tenant.request("b").locked(tooLong), Checksum.Kind.COMPOSITE));
+                .isThrownBy(() -> tenant.createUpload(tenant.request("b").withLock(tooLong), Checksum.Kind.COMPOSITE));
         assertThatExceptionOfType(ObjectStoreException.RetentionTooLong.class)
                 .isThrownBy(() -> store().setObjectLock(tenant.context(), tenant.container(), new ObjectLock.Settings(
                         Optional.of(new DefaultRetention(Mode.COMPLIANCE, Period.ofYears(101))))));
@@ -246,9 +246,9 @@ public interface LocksContract extends StoreFixture {
         assertThatExceptionOfType(ObjectStoreException.RetentionOver.class)
                 .isThrownBy(() -> retain(tenant, ref, Mode.GOVERNANCE, in(-1), Bypass.GOVERNANCE));
         assertThatExceptionOfType(ObjectStoreException.RetentionOver.class).isThrownBy(
-                () -> tenant.put(tenant.request("b").locked(retained(Mode.GOVERNANCE, in(-1))), Tenant.text("b")));
+                () -> tenant.put(tenant.request("b").withLock(retained(Mode.GOVERNANCE, in(-1))), Tenant.text("b")));
         assertThatExceptionOfType(ObjectStoreException.ChecksumMissing.class).isThrownBy(() -> store().put(
-                tenant.context(), tenant.request("b").locked(retained(Mode.GOVERNANCE, in(1))), new Unchecked()));
+                tenant.context(), tenant.request("b").withLock(retained(Mode.GOVERNANCE, in(1))), new Unchecked()));
         store().put(tenant.context(), tenant.request("plain"), new Unchecked());
         store().setObjectLock(tenant.context(), tenant.container(),
                 new ObjectLock.Settings(Optional.of(new DefaultRetention(Mode.GOVERNANCE, Period.ofYears(1)))));
@@ -270,12 +270,12 @@ public interface LocksContract extends StoreFixture {
         }
 
         @Override
-        public Map<Checksum.ChecksumAlgorithm, byte[]> expected() {
+        public Map<Checksum.ChecksumAlgorithm, byte[]> expectedChecksums() {
             return Map.of();
         }
 
         @Override
-        public boolean isChecked() {
+        public boolean hasChecksum() {
             return false;
         }
     }

@@ -68,9 +68,9 @@ public interface PutContract extends StoreFixture {
         assertThat(second.version()).isNotEqualTo(first.version());
         assertThat(tenant.stat("key")).isEqualTo(second);
         assertThat(tenant.keys()).containsExactly("key");
-        assertThat(store().stat(tenant.context(), tenant.ref("key").at(second.version()))).isEqualTo(second);
+        assertThat(store().stat(tenant.context(), tenant.ref("key").atVersion(second.version()))).isEqualTo(second);
         assertThatExceptionOfType(ObjectStoreException.NoSuchVersion.class)
-                .isThrownBy(() -> store().stat(tenant.context(), tenant.ref("key").at(first.version())));
+                .isThrownBy(() -> store().stat(tenant.context(), tenant.ref("key").atVersion(first.version())));
     }
 
     @Test

@@ -35,7 +35,7 @@ public interface ReadContract extends StoreFixture {
     default void aMissingVersionIsNotTheCurrentOne() throws Exception {
         Tenant tenant = tenant();
         tenant.put("key", "body");
-        ObjectRef absent = tenant.ref("key").at(new VersionId("0123456789abcdef0123456789abcdef"));
+        ObjectRef absent = tenant.ref("key").atVersion(new VersionId("0123456789abcdef0123456789abcdef"));
 
         assertThatExceptionOfType(ObjectStoreException.NoSuchVersion.class)
                 .isThrownBy(() -> store().stat(tenant.context(), absent));
@@ -90,7 +90,7 @@ public interface ReadContract extends StoreFixture {
         try (ObjectContent content = store().get(tenant.context(), tenant.ref("key"))) {
             content.select(new ByteRange(offset, length));
             assertThat(Stretches.drain(content)).isEqualTo(Arrays.copyOfRange(body, offset, offset + length));
-            assertThat(content.stretch()).isEmpty();
+            assertThat(content.nextFileRegion()).isEmpty();
         }
     }
 

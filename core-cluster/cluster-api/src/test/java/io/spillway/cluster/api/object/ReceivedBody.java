@@ -23,7 +23,7 @@ record ReceivedBody(byte[] bytes, String etag, List<Checksum> checksums) {
         if (source.length().isPresent() && announced != bytes.length) {
             throw new ObjectStoreException.WrongLength(announced, bytes.length);
         }
-        for (Map.Entry<ChecksumAlgorithm, byte[]> expected : source.expected().entrySet()) {
+        for (Map.Entry<ChecksumAlgorithm, byte[]> expected : source.expectedChecksums().entrySet()) {
             if (!MessageDigest.isEqual(expected.getValue(), Digests.of(expected.getKey(), bytes))) {
                 throw new ObjectStoreException.ChecksumMismatch(expected.getKey());
             }

@@ -20,7 +20,7 @@ public final class RecordingAuthoriser implements Authoriser {
     record Question(Action action, Resource resource) {}
 
     @Override
-    public void authorise(RequestContext context, Action action, Resource resource, Stored stored)
+    public void authorise(RequestContext context, Action action, Resource resource, ResourceState stored)
             throws ObjectStoreException.AccessDenied {
         questions.add(new Question(action, resource));
         boolean owner = switch (context.principal()) {

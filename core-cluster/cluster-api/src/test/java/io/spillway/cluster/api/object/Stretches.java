@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-import io.spillway.cluster.api.object.ObjectContent.FileStretch;
+import io.spillway.cluster.api.object.ObjectContent.VerifiedRegion;
 
 /** Reads contents as a sender takes them: what lies in files by stretches, the rest through a buffer. */
 public final class Stretches {
@@ -17,7 +17,7 @@ public final class Stretches {
         ByteBuffer buffer = ByteBuffer.allocate(ObjectContent.PREFERRED_BUFFER);
         int read = 0;
         while (read >= 0) {
-            Optional<FileStretch> stretch = content.stretch();
+            Optional<VerifiedRegion> stretch = content.nextFileRegion();
             if (stretch.isPresent()) {
                 all.writeBytes(bytes(stretch.get()));
                 stretch.get().close();
@@ -30,7 +30,7 @@ public final class Stretches {
     }
 
     /** The bytes of a stretch, which stays open. */
-    public static byte[] bytes(FileStretch stretch) throws IOException {
+    public static byte[] bytes(VerifiedRegion stretch) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(stretch.length());
         while (bytes.hasRemaining()) {
             if (stretch.file().read(bytes, stretch.offset() + bytes.position()) < 0) {

@@ -42,13 +42,13 @@ public interface TagsContract extends StoreFixture {
         assertThat(written.tags()).isEqualTo(APOLLO);
         assertThat(tenant.stat("a")).isEqualTo(written);
 
-        store().tag(tenant.context(), tenant.ref("a"), GEMINI);
+        store().setTags(tenant.context(), tenant.ref("a"), GEMINI);
 
         ObjectStat changed = tenant.stat("a");
         assertThat(changed.tags()).isEqualTo(GEMINI);
         assertThat(changed).usingRecursiveComparison().ignoringFields("tags").isEqualTo(written);
         assertThat(tenant.read("a")).isEqualTo(Tenant.text("body"));
-        store().tag(tenant.context(), written.ref(), Tags.NONE);
+        store().setTags(tenant.context(), written.ref(), Tags.NONE);
         assertThat(tenant.stat("a").tags()).isEqualTo(Tags.NONE);
     }
 
@@ -60,9 +60,9 @@ public interface TagsContract extends StoreFixture {
 
         assertThat(tenant.stat("a").tags()).isEqualTo(Tags.NONE);
         assertThatExceptionOfType(ObjectStoreException.NoSuchVersion.class)
-                .isThrownBy(() -> store().tag(tenant.context(), former.ref(), APOLLO));
+                .isThrownBy(() -> store().setTags(tenant.context(), former.ref(), APOLLO));
         assertThatExceptionOfType(ObjectStoreException.NoSuchKey.class)
-                .isThrownBy(() -> store().tag(tenant.context(), tenant.ref("absent"), APOLLO));
+                .isThrownBy(() -> store().setTags(tenant.context(), tenant.ref("absent"), APOLLO));
     }
 
     @Test

@@ -50,11 +50,11 @@ public interface VersionsContract extends StoreFixture {
     }
 
     private Deletion delete(Tenant tenant, String key, VersionId version) throws ObjectStoreException {
-        return store().delete(tenant.context(), tenant.ref(key).at(version), WriteCondition.ALWAYS);
+        return store().delete(tenant.context(), tenant.ref(key).atVersion(version), WriteCondition.ALWAYS);
     }
 
     private String read(Tenant tenant, String key, VersionId version) throws ObjectStoreException, IOException {
-        try (ObjectContent content = store().get(tenant.context(), tenant.ref(key).at(version))) {
+        try (ObjectContent content = store().get(tenant.context(), tenant.ref(key).atVersion(version))) {
             return new String(Tenant.drain(content, 1000), StandardCharsets.UTF_8);
         }
     }
@@ -106,7 +106,7 @@ public interface VersionsContract extends StoreFixture {
         assertThat(tenant.stat("a").publicId()).contains(two);
         assertThat(read(tenant, "a", one)).isEqualTo("one");
         assertThat(read(tenant, "a", two)).isEqualTo("two");
-        assertThat(store().stat(tenant.context(), tenant.ref("a").at(one)).publicId()).contains(one);
+        assertThat(store().stat(tenant.context(), tenant.ref("a").atVersion(one)).publicId()).contains(one);
         assertThat(all(tenant)).containsExactly("a " + two + "*", "a " + one);
         assertThat(tenant.keys()).containsExactly("a");
         assertThatExceptionOfType(ObjectStoreException.NoSuchVersion.class)
@@ -132,7 +132,7 @@ public interface VersionsContract extends StoreFixture {
         assertThatExceptionOfType(ObjectStoreException.IsDeleteMarker.class)
                 .isThrownBy(() -> read(tenant, "a", marker));
         assertThatExceptionOfType(ObjectStoreException.IsDeleteMarker.class)
-                .isThrownBy(() -> store().tag(tenant.context(), tenant.ref("a").at(marker), Tags.NONE));
+                .isThrownBy(() -> store().setTags(tenant.context(), tenant.ref("a").atVersion(marker), Tags.NONE));
         assertThat(read(tenant, "a", one)).isEqualTo("one");
 
         assertThat(delete(tenant, "a", marker)).isEqualTo(new Deletion(Optional.of(marker), true));
@@ -236,8 +236,8 @@ public interface VersionsContract extends StoreFixture {
         }
 
         @Override
-        public Map<ChecksumAlgorithm, byte[]> expected() {
-            return body.expected();
+        public Map<ChecksumAlgorithm, byte[]> expectedChecksums() {
+            return body.expectedChecksums();
         }
     }
 
@@ -289,9 +289,9 @@ public interface VersionsContract extends StoreFixture {
         ObjectStat two = tenant.put("a", "two");
 
         assertThatExceptionOfType(ObjectStoreException.PreconditionFailed.class)
-                .isThrownBy(() -> store().delete(tenant.context(), tenant.ref("a").at(id(one)),
+                .isThrownBy(() -> store().delete(tenant.context(), tenant.ref("a").atVersion(id(one)),
                         new WriteCondition.IfMatch(two.etag())));
-        store().delete(tenant.context(), tenant.ref("a").at(id(one)), new WriteCondition.IfMatch(one.etag()));
+        store().delete(tenant.context(), tenant.ref("a").atVersion(id(one)), new WriteCondition.IfMatch(one.etag()));
         assertThat(all(tenant)).containsExactly("a " + id(two) + "*");
     }
 
@@ -302,7 +302,7 @@ public interface VersionsContract extends StoreFixture {
         VersionId one = id(tenant.put("a", "one"));
         delete(tenant, "a");
 
-        store().copy(tenant.context(), copy(tenant, tenant.ref("a").at(one), Optional.empty()));
+        store().copy(tenant.context(), copy(tenant, tenant.ref("a").atVersion(one), Optional.empty()));
 
         assertThat(tenant.read("a")).isEqualTo(Tenant.text("one"));
         assertThat(all(tenant)).hasSize(3);
@@ -329,9 +329,9 @@ public interface VersionsContract extends StoreFixture {
 
         ObjectStat changed = store().copy(tenant.context(), copy(tenant, tenant.ref("a"), Optional.of(plain)));
         assertThat(tenant.stat("a").attributes()).isEqualTo(plain);
-        assertThat(store().stat(tenant.context(), tenant.ref("a").at(two)).attributes())
+        assertThat(store().stat(tenant.context(), tenant.ref("a").atVersion(two)).attributes())
                 .isEqualTo(ObjectAttributes.NONE);
-        ObjectStat restored = store().copy(tenant.context(), copy(tenant, tenant.ref("a").at(one), Optional.empty()));
+        ObjectStat restored = store().copy(tenant.context(), copy(tenant, tenant.ref("a").atVersion(one), Optional.empty()));
 
         assertThat(tenant.read("a")).isEqualTo(Tenant.text("one"));
         assertThat(all(tenant)).containsExactly("a " + id(restored) + "*", "a " + id(changed), "a " + two, "a " + one);
@@ -354,9 +354,9 @@ public interface VersionsContract extends StoreFixture {
         VersionId two = id(tenant.complete(upload, tenant.putPart(upload, 1, Tenant.text("two"))));
         Tags tags = new Tags(Map.of("project", "apollo"));
 
-        store().tag(tenant.context(), tenant.ref("a").at(one), tags);
+        store().setTags(tenant.context(), tenant.ref("a").atVersion(one), tags);
 
-        assertThat(store().stat(tenant.context(), tenant.ref("a").at(one)).tags()).isEqualTo(tags);
+        assertThat(store().stat(tenant.context(), tenant.ref("a").atVersion(one)).tags()).isEqualTo(tags);
         assertThat(tenant.stat("a").tags()).isEqualTo(Tags.NONE);
         assertThat(all(tenant)).containsExactly("a " + two + "*", "a " + one);
     }

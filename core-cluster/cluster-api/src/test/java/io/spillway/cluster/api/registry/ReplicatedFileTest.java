@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ReplicatedFileTest {
-    private final KeptTexts texts = new KeptTexts.InMemoryTexts();
+    private final StateStore texts = new StateStore.InMemoryStateStore();
     private final ReplicatedFile file = new ReplicatedFile(texts, "list");
     private final String large = new Random(1).longs(40_000).mapToObj(Long::toString).collect(Collectors.joining("\n"));
 
@@ -22,10 +22,10 @@ class ReplicatedFileTest {
     void aLargeFileIsPagedAndLeavesNoPagesWhenReplaced() throws IOException {
         assertThat(file.read().readAllAsString()).isEmpty();
         file.write(large);
-        assertThat(texts.all("list/").values()).hasSizeGreaterThan(2).allMatch(page -> page.length() < 200 << 10);
+        assertThat(texts.list("list/").values()).hasSizeGreaterThan(2).allMatch(page -> page.length() < 200 << 10);
         assertThat(file.read().readAllAsString()).isEqualTo(large);
         file.write("small");
-        assertThat(texts.all("list/")).hasSize(1);
+        assertThat(texts.list("list/")).hasSize(1);
     }
 
     @Test
@@ -38,6 +38,6 @@ class ReplicatedFileTest {
         assertThat(file.read().readAllAsString()).isEqualTo("old");
         file.write("new");
         assertThat(file.read().readAllAsString()).isEqualTo("new");
-        assertThat(texts.all("list/")).hasSize(1);
+        assertThat(texts.list("list/")).hasSize(1);
     }
 }

@@ -60,7 +60,7 @@ class DirectoryUsageTest {
             return directory.countUsage(10);
         });
 
-        assertThat(directory.holdings(ACCOUNT)).containsEntry(Limit.BYTES, 150L);
+        assertThat(directory.usageByLimit(ACCOUNT)).containsEntry(Limit.BYTES, 150L);
         assertSettlesAt(150);
     }
 
@@ -117,6 +117,6 @@ class DirectoryUsageTest {
     private void assertSettlesAt(long bytes) throws Exception {
         directory.countUsage(10);
         assertThat(directory.countUsage(10)).isZero();
-        assertThat(directory.holdings(ACCOUNT)).containsEntry(Limit.BYTES, bytes);
+        assertThat(directory.usageByLimit(ACCOUNT)).containsEntry(Limit.BYTES, bytes);
     }
 }

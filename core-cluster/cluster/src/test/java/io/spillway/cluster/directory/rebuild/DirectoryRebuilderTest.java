@@ -30,9 +30,9 @@ import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
-import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
-import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener.LostObject;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Intent;
@@ -93,14 +93,14 @@ class DirectoryRebuilderTest extends RebuildScenario {
         uploading(container, "k", 40);
         FileCopy copy = copyOf(container);
         rebuild(Optional.of(namespace()), copy);
-        assertThat(directory.drawTerm()).isEqualTo(41);
+        assertThat(directory.allocateTerm()).isEqualTo(41);
         FileCopy again = copyOf(container);
         Path namespace = namespace();
         directory.close();
         Files.move(folder.resolve("second"), folder.resolve("lost"));
         directory = open("third");
         rebuild(Set.of(), DROPPED, 70, Optional.of(namespace), again);
-        assertThat(directory.drawTerm()).isEqualTo(71);
+        assertThat(directory.allocateTerm()).isEqualTo(71);
     }
 
     private void uploading(ContainerRef container, String key, long term) throws Exception {
@@ -122,8 +122,8 @@ class DirectoryRebuilderTest extends RebuildScenario {
     void aListedContainerWithoutACopyIsDamagedAndNeverEmpty() throws Exception {
         ContainerRef container = create(ACCOUNT);
         put(container, "k");
-        Rebuilt rebuilt = rebuild(Optional.of(namespace()));
-        assertThat(rebuilt.findings()).containsExactly(new Rebuilt.Finding.WithoutFile(container, ACCOUNT, NAME));
+        RebuildResult rebuilt = rebuild(Optional.of(namespace()));
+        assertThat(rebuilt.findings()).containsExactly(new RebuildResult.Finding.WithoutFile(container, ACCOUNT, NAME));
         assertThatThrownBy(() -> current(container, "k")).isInstanceOf(ObjectStoreException.Damaged.class);
         assertThat(directory.propose(writes.put(container, "k", 100)))
                 .isInstanceOfSatisfying(Outcome.Refused.class,
@@ -136,8 +136,8 @@ class DirectoryRebuilderTest extends RebuildScenario {
         Path before = namespace();
         ContainerRef container = create(ACCOUNT);
         put(container, "k");
-        Rebuilt rebuilt = rebuild(Optional.of(before), copyOf(container));
-        assertThat(rebuilt.findings()).containsExactly(new Rebuilt.Finding.WithoutRow(container, ACCOUNT, NAME));
+        RebuildResult rebuilt = rebuild(Optional.of(before), copyOf(container));
+        assertThat(rebuilt.findings()).containsExactly(new RebuildResult.Finding.WithoutRow(container, ACCOUNT, NAME));
         assertThat(directory.findContainer(NAME).orElseThrow().ref()).isEqualTo(container);
         assertThat(directory.usage(ACCOUNT).orElseThrow().objects()).isOne();
         delete(container, "k");
@@ -152,8 +152,8 @@ class DirectoryRebuilderTest extends RebuildScenario {
         FileCopy copy = copyOf(container);
         remove(container);
         assertThat(directory.findContainer(container)).isEmpty();
-        Rebuilt rebuilt = rebuild(Optional.of(namespace()), copy);
-        assertThat(rebuilt.findings()).containsExactly(new Rebuilt.Finding.Removed(container, ACCOUNT, NAME));
+        RebuildResult rebuilt = rebuild(Optional.of(namespace()), copy);
+        assertThat(rebuilt.findings()).containsExactly(new RebuildResult.Finding.Removed(container, ACCOUNT, NAME));
         assertThat(directory.findContainer(container)).isEmpty();
         assertThat(create(ACCOUNT)).isNotEqualTo(container);
     }
@@ -163,12 +163,12 @@ class DirectoryRebuilderTest extends RebuildScenario {
         delete(container, "k");
         assertThat(directory.deleteContainer(container)).isInstanceOf(Outcome.Done.class);
         settle(container);
-        directory.driveOn();
+        directory.resumePendingContainers();
     }
 
     private void settle(ContainerRef container) throws Exception {
-        directory.garbage().settle(container,
-                directory.garbage().due(container, FAR, Optional.empty(), 100).stream().map(GarbageNote::id).toList());
+        directory.garbage().removeNotes(container,
+                directory.garbage().dueNotes(container, FAR, Optional.empty(), 100).stream().map(GarbageNote::id).toList());
     }
 
     @Test
@@ -178,14 +178,14 @@ class DirectoryRebuilderTest extends RebuildScenario {
         FileCopy copy = copyOf(container);
         delete(container, "k");
         assertThat(directory.deleteContainer(container)).isInstanceOf(Outcome.Done.class);
-        Rebuilt rebuilt = rebuild(Optional.of(namespace()), copy);
+        RebuildResult rebuilt = rebuild(Optional.of(namespace()), copy);
         assertThat(rebuilt.containers()).isEmpty();
         assertThat(lost).isEmpty();
         assertThat(directory.findContainer(NAME)).isEmpty();
-        assertThat(directory.garbage().due(container, FAR, Optional.empty(), 100)).as("its object's, and its backup's")
+        assertThat(directory.garbage().dueNotes(container, FAR, Optional.empty(), 100)).as("its object's, and its backup's")
                 .hasSize(2);
         settle(container);
-        directory.driveOn();
+        directory.resumePendingContainers();
         assertThat(directory.findContainer(container)).isEmpty();
     }
 
@@ -201,14 +201,14 @@ class DirectoryRebuilderTest extends RebuildScenario {
         put(now, "n");
         FileCopy young = copyOf(now);
 
-        Rebuilt rebuilt = rebuild(Optional.of(before), old, young);
-        assertThat(rebuilt.findings()).containsExactly(new Rebuilt.Finding.Superseded(former, ACCOUNT, NAME),
-                new Rebuilt.Finding.WithoutRow(now, ACCOUNT, NAME));
+        RebuildResult rebuilt = rebuild(Optional.of(before), old, young);
+        assertThat(rebuilt.findings()).containsExactly(new RebuildResult.Finding.Superseded(former, ACCOUNT, NAME),
+                new RebuildResult.Finding.WithoutRow(now, ACCOUNT, NAME));
         assertThat(directory.findContainer(NAME).orElseThrow().ref()).isEqualTo(now);
         assertThat(current(now, "n")).isPresent();
         assertThat(current(former, "k")).isEmpty();
         settle(former);
-        directory.driveOn();
+        directory.resumePendingContainers();
         assertThat(directory.findContainer(former)).isEmpty();
     }
 
@@ -223,9 +223,9 @@ class DirectoryRebuilderTest extends RebuildScenario {
         ContainerRef now = create(other);
         put(now, "n");
         FileCopy young = copyOf(now);
-        Rebuilt rebuilt = rebuild(Optional.empty(), old, young);
-        assertThat(rebuilt.findings()).containsExactlyInAnyOrder(new Rebuilt.Finding.LeftOut(former, ACCOUNT, NAME),
-                new Rebuilt.Finding.WithoutRow(now, other, NAME));
+        RebuildResult rebuilt = rebuild(Optional.empty(), old, young);
+        assertThat(rebuilt.findings()).containsExactlyInAnyOrder(new RebuildResult.Finding.LeftOut(former, ACCOUNT, NAME),
+                new RebuildResult.Finding.WithoutRow(now, other, NAME));
         assertThat(current(now, "n")).isPresent();
     }
 
@@ -234,11 +234,11 @@ class DirectoryRebuilderTest extends RebuildScenario {
         ContainerRef container = create(ACCOUNT);
         put(container, "k");
         FileCopy copy = copyOf(container);
-        Rebuilt rebuilt = rebuild(Set.of(Writes.VOLUME), DROPPED, 0, Optional.of(namespace()), copy);
+        RebuildResult rebuilt = rebuild(Set.of(Writes.VOLUME), DROPPED, 0, Optional.of(namespace()), copy);
         assertThat(rebuilt.lostVolumes()).isEmpty();
         assertThat(lost).isEmpty();
         assertThat(RestoredMark.of(folder.resolve("second")).orElseThrow().lost()).isEmpty();
-        assertThat(directory.backups().recorded(container)).as("the copy is its backup").singleElement()
+        assertThat(directory.backups().latestBackups(container)).as("the copy is its backup").singleElement()
                 .matches(ContainerBackups.Recorded::complete);
     }
 
@@ -250,7 +250,7 @@ class DirectoryRebuilderTest extends RebuildScenario {
         directory.propose(new StageMetachunks(container, write.write(), write.metachunks()));
         FileCopy copy = copyOf(container);
         rebuild(Set.of(Writes.VOLUME), DROPPED, 0, Optional.of(namespace()), copy);
-        assertThat(directory.garbage().due(container, FAR, Optional.empty(), 100)).isEmpty();
+        assertThat(directory.garbage().dueNotes(container, FAR, Optional.empty(), 100)).isEmpty();
         assertThat(directory.propose(write)).isEqualTo(new Outcome.Refused(new Refusal.WriteAbandoned()));
     }
 
@@ -266,9 +266,9 @@ class DirectoryRebuilderTest extends RebuildScenario {
         assertThat(directory.propose(writes.part(container, upload, 2, new VolumeId(new UUID(5, 6)))))
                 .isInstanceOf(Outcome.PartStored.class);
         FileCopy copy = copyOf(container);
-        Rebuilt rebuilt = rebuild(Set.of(Writes.VOLUME), DROPPED, 0, Optional.of(namespace()), copy);
+        RebuildResult rebuilt = rebuild(Set.of(Writes.VOLUME), DROPPED, 0, Optional.of(namespace()), copy);
         assertThat(rebuilt.totals().abortedUploads()).isOne();
-        assertThat(directory.garbage().due(container, FAR, Optional.empty(), 100)).isEmpty();
+        assertThat(directory.garbage().dueNotes(container, FAR, Optional.empty(), 100)).isEmpty();
         assertThat(directory.write(container, kept.write())).as("no owner of its chunks")
                 .isEqualTo(WriteState.ABANDONED);
     }
@@ -284,7 +284,7 @@ class DirectoryRebuilderTest extends RebuildScenario {
         Path namespace = namespace();
         Path second = Files.copy(namespace, folder.resolve("again"));
         assertThat(rebuild(Set.of(), new Secrets.Kept((_, _) -> {}), 0, Optional.of(namespace)).dropped())
-                .isEqualTo(Rebuilt.Dropped.NOTHING);
+                .isEqualTo(RebuildResult.Dropped.NOTHING);
         assertThat(directory.accessKeys()).hasSize(1);
         assertThat(directory.site(NamespaceName.DEFAULT).orElseThrow().role()).as("the other site may have more")
                 .isEqualTo(SealedSite.Role.RESTORED);
@@ -306,11 +306,11 @@ class DirectoryRebuilderTest extends RebuildScenario {
         Path namespace = namespace();
         Path again = Files.copy(namespace, folder.resolve("again"));
         assertThatThrownBy(
-                () -> rebuild(Set.of(), new Secrets.Kept((keys, _) -> SealedAccessKeys.requireOpen(keys, wrong)),
+                () -> rebuild(Set.of(), new Secrets.Kept((keys, _) -> SealedAccessKeys.requireDecryptable(keys, wrong)),
                         0, Optional.of(namespace)))
                 .isInstanceOf(IllegalStateException.class).hasMessageContaining("AKIA1");
         assertThat(folder.resolve("second")).doesNotExist();
-        rebuild(Set.of(), new Secrets.Kept((keys, _) -> SealedAccessKeys.requireOpen(keys, right)), 0,
+        rebuild(Set.of(), new Secrets.Kept((keys, _) -> SealedAccessKeys.requireDecryptable(keys, right)), 0,
                 Optional.of(again));
         assertThat(directory.accessKeys()).hasSize(1);
     }
@@ -324,16 +324,16 @@ class DirectoryRebuilderTest extends RebuildScenario {
         var rebuilder = DirectoryRebuilder.begin(new DirectoryRebuilder.Settings(folder.resolve("second"), Set.of(),
                 Writes.GRACES, DROPPED), Clock.systemUTC());
         assertThatThrownBy(
-                () -> rebuilder.takeContainer(new ContainerRef("ab".repeat(32)), copy.file(), backup(), Instant.now()))
-                .isInstanceOf(UnusableCopyException.class);
-        assertThatThrownBy(() -> rebuilder.takeContainer(container, namespace, backup(), Instant.now()))
-                .isInstanceOf(UnusableCopyException.class);
-        assertThatThrownBy(() -> rebuilder.takeContainer(container, rubbish, backup(), Instant.now()))
-                .isInstanceOf(UnusableCopyException.class);
-        assertThatThrownBy(() -> rebuilder.takeNamespace(rubbish)).isInstanceOf(UnusableCopyException.class);
-        rebuilder.takeContainer(container, copy.file(), backup(), Instant.now());
-        assertThat(RestoredMark.unfinished(folder.resolve("second"))).exists();
+                () -> rebuilder.addContainerBackup(new ContainerRef("ab".repeat(32)), copy.file(), backup(), Instant.now()))
+                .isInstanceOf(UnusableBackupException.class);
+        assertThatThrownBy(() -> rebuilder.addContainerBackup(container, namespace, backup(), Instant.now()))
+                .isInstanceOf(UnusableBackupException.class);
+        assertThatThrownBy(() -> rebuilder.addContainerBackup(container, rubbish, backup(), Instant.now()))
+                .isInstanceOf(UnusableBackupException.class);
+        assertThatThrownBy(() -> rebuilder.addNamespaceBackup(rubbish)).isInstanceOf(UnusableBackupException.class);
+        rebuilder.addContainerBackup(container, copy.file(), backup(), Instant.now());
+        assertThat(RestoredMark.stagingFolder(folder.resolve("second"))).exists();
         rebuilder.discard();
-        assertThat(RestoredMark.unfinished(folder.resolve("second"))).doesNotExist();
+        assertThat(RestoredMark.stagingFolder(folder.resolve("second"))).doesNotExist();
     }
 }

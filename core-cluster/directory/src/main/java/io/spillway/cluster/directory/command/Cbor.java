@@ -28,10 +28,10 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 public final class Cbor {
     private static final ObjectMapper MAPPER = mapper();
     // Readers and writers are cached because building one takes longer than using it.
-    private static final ClassValue<ObjectWriter> WRITERS = kept(MAPPER::writerFor);
-    private static final ClassValue<ObjectReader> READERS = kept(MAPPER::readerFor);
-    private static final ClassValue<ObjectWriter> LIST_WRITERS = kept(type -> MAPPER.writerFor(listOf(type)));
-    private static final ClassValue<ObjectReader> LIST_READERS = kept(type -> MAPPER.readerFor(listOf(type)));
+    private static final ClassValue<ObjectWriter> WRITERS = cachePerClass(MAPPER::writerFor);
+    private static final ClassValue<ObjectReader> READERS = cachePerClass(MAPPER::readerFor);
+    private static final ClassValue<ObjectWriter> LIST_WRITERS = cachePerClass(type -> MAPPER.writerFor(listOf(type)));
+    private static final ClassValue<ObjectReader> LIST_READERS = cachePerClass(type -> MAPPER.readerFor(listOf(type)));
 
     private Cbor() {}
 
@@ -49,11 +49,11 @@ public final class Cbor {
     }
 
     /** Encodes a value as CBOR in Base64. */
-    public static String text(Object value) {
+    public static String encodeBase64(Object value) {
         return Base64.getEncoder().encodeToString(encode(value));
     }
 
-    public static <T> T parse(String text, Class<T> type) {
+    public static <T> T decodeBase64(String text, Class<T> type) {
         return decode(Base64.getDecoder().decode(text), type);
     }
 
@@ -88,7 +88,7 @@ public final class Cbor {
         }
     }
 
-    private static <T> ClassValue<T> kept(Function<Class<?>, T> make) {
+    private static <T> ClassValue<T> cachePerClass(Function<Class<?>, T> make) {
         return new ClassValue<>() {
             @Override
             protected T computeValue(Class<?> type) {

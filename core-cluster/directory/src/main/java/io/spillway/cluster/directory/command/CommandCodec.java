@@ -20,7 +20,7 @@ public final class CommandCodec {
      * This byte and the level's number precede an operation above the base level. Releases without format levels reject
      * it.
      */
-    private static final byte LEVELLED = 0x7f;
+    private static final byte LEVEL_PREFIX = 0x7f;
 
     /** The CBOR body of an operation. The format level precedes it, so that the level is checked first. */
     private record Body(OperationId id, Instant time, Command command, Optional<Duration> lag, Optional<Duration> ahead,
@@ -30,26 +30,26 @@ public final class CommandCodec {
 
     public static byte[] encode(Operation operation) {
         byte[] body = CommitCodec.encode(operation)
-                .orElseGet(() -> framed(
+                .orElseGet(() -> prependFormat(
                         Cbor.encode(new Body(operation.id(), operation.time(), operation.command(), operation.lag(),
                                 operation.ahead(), operation.origin()))));
         return operation.level() == FormatLevel.BASE
                 ? body
-                : ByteBuffer.allocate(2 + body.length).put(LEVELLED).put((byte) operation.level().number()).put(body)
+                : ByteBuffer.allocate(2 + body.length).put(LEVEL_PREFIX).put((byte) operation.level().number()).put(body)
                         .array();
     }
 
     /** @throws io.spillway.cluster.api.format.FormatTooNewException if it was proposed at a level that this release lacks */
     public static Operation decodeOperation(byte[] bytes) {
-        if (bytes.length > 2 && bytes[0] == LEVELLED) {
+        if (bytes.length > 2 && bytes[0] == LEVEL_PREFIX) {
             FormatLevel level = FormatLevel.of(Byte.toUnsignedInt(bytes[1]), "an entry of the Raft log");
-            return decodeBody(bytes, 2).at(level);
+            return decodeBody(bytes, 2).withLevel(level);
         }
-        return decodeBody(bytes, 0).at(FormatLevel.BASE);
+        return decodeBody(bytes, 0).withLevel(FormatLevel.BASE);
     }
 
     private static Operation decodeBody(byte[] bytes, int offset) {
-        if (bytes.length > offset && CommitCodec.decodes(bytes[offset])) {
+        if (bytes.length > offset && CommitCodec.canDecode(bytes[offset])) {
             return CommitCodec.decode(bytes, offset);
         }
         Body body = Cbor.decode(content(bytes, offset), Body.class);
@@ -59,16 +59,16 @@ public final class CommandCodec {
     public static byte[] encode(Outcome outcome) {
         return outcome instanceof Outcome.Each each
                 ? CommitCodec.encode(each)
-                : framed(Cbor.encode(outcome, Outcome.class));
+                : prependFormat(Cbor.encode(outcome, Outcome.class));
     }
 
     public static Outcome decodeOutcome(byte[] bytes) {
-        return bytes.length > 0 && bytes[0] == CommitCodec.EACH
+        return bytes.length > 0 && bytes[0] == CommitCodec.BATCH_OUTCOME_FORMAT
                 ? CommitCodec.decodeEach(bytes)
                 : Cbor.decode(content(bytes, 0), Outcome.class);
     }
 
-    private static byte[] framed(byte[] content) {
+    private static byte[] prependFormat(byte[] content) {
         byte[] framed = new byte[content.length + 1];
         framed[0] = FORMAT;
         System.arraycopy(content, 0, framed, 1, content.length);
@@ -79,7 +79,7 @@ public final class CommandCodec {
         if (bytes.length == 0 || bytes[offset] != FORMAT) {
             throw new IllegalArgumentException("a command of format " + (bytes.length == 0 ? "none" : bytes[offset])
                     + "; this release reads formats " + FORMAT + " and " + CommitCodec.FORMAT + " to "
-                    + CommitCodec.EACH);
+                    + CommitCodec.BATCH_OUTCOME_FORMAT);
         }
         return ByteBuffer.wrap(bytes, offset + 1, bytes.length - offset - 1);
     }

@@ -51,15 +51,15 @@ import io.spillway.cluster.directory.WriteId;
  */
 final class CommitCodec {
     static final byte FORMAT = 6;
-    private static final byte IMPORTS = 7;
-    private static final byte RECALLS = 8;
+    private static final byte IMPORTS_FORMAT = 7;
+    private static final byte RECALLS_FORMAT = 8;
     /** The format of {@link Outcome.Each}, which a bucket's file keeps for an hour. */
-    static final byte EACH = 9;
-    private static final byte PACK = 10;
+    static final byte BATCH_OUTCOME_FORMAT = 9;
+    private static final byte PACK_FORMAT = 10;
     /** The condition of most imports is encoded once. */
     private static final byte[] IF_ABSENT = Cbor.encode(WriteCondition.IF_ABSENT, WriteCondition.class);
     /** The initial buffer size for one commit, without inline data. */
-    private static final int USUAL = 512;
+    private static final int TYPICAL_COMMIT_BYTES = 512;
     private static final HexFormat HEX = HexFormat.of();
     private static final List<Origin.Way> WAYS = List.of(Origin.Way.values());
 
@@ -77,21 +77,21 @@ final class CommitCodec {
     static Optional<byte[]> encode(Operation operation) {
         return switch (operation.command()) {
             case CommitObject commit ->
-                Optional.of(encode(operation, FORMAT, size(commit.metachunks()), commit, CommitCodec::writeCommit));
-            case ObjectCommand.ImportObjects batch -> Optional.of(encode(operation, IMPORTS,
-                    batch.objects().stream().mapToInt(object -> size(object.commit().metachunks())).sum(), batch,
+                Optional.of(encode(operation, FORMAT, estimateSize(commit.metachunks()), commit, CommitCodec::writeCommit));
+            case ObjectCommand.ImportObjects batch -> Optional.of(encode(operation, IMPORTS_FORMAT,
+                    batch.objects().stream().mapToInt(object -> estimateSize(object.commit().metachunks())).sum(), batch,
                     CommitCodec::writeImports));
-            case TieringCommand.CommitRecalls batch -> Optional.of(encode(operation, RECALLS,
-                    batch.versions().stream().mapToInt(version -> size(List.of(version.metachunk()))).sum(), batch,
+            case TieringCommand.CommitRecalls batch -> Optional.of(encode(operation, RECALLS_FORMAT,
+                    batch.versions().stream().mapToInt(version -> estimateSize(List.of(version.metachunk()))).sum(), batch,
                     CommitCodec::writeRecalls));
             case ObjectCommand.ImportPack pack ->
-                Optional.of(encode(operation, PACK, USUAL * pack.objects().size(), pack, CommitCodec::writePack));
+                Optional.of(encode(operation, PACK_FORMAT, TYPICAL_COMMIT_BYTES * pack.objects().size(), pack, CommitCodec::writePack));
             case Command _ -> Optional.empty();
         };
     }
 
-    private static int size(List<Metachunk> metachunks) {
-        int size = USUAL;
+    private static int estimateSize(List<Metachunk> metachunks) {
+        int size = TYPICAL_COMMIT_BYTES;
         for (Metachunk each : metachunks) {
             size += each.location() instanceof Location.Inline(InlineBytes bytes) ? bytes.length() : 0;
         }
@@ -123,8 +123,8 @@ final class CommitCodec {
         return bytes.toByteArray();
     }
 
-    static boolean decodes(byte format) {
-        return format == FORMAT || format == IMPORTS || format == RECALLS || format == PACK;
+    static boolean canDecode(byte format) {
+        return format == FORMAT || format == IMPORTS_FORMAT || format == RECALLS_FORMAT || format == PACK_FORMAT;
     }
 
     static Operation decode(byte[] bytes, int offset) {
@@ -136,9 +136,9 @@ final class CommitCodec {
             Optional<Duration> ahead = readDuration(in);
             var container = new ContainerRef(readId(in, 32));
             Command command = switch (bytes[offset]) {
-                case IMPORTS -> readImports(in, container);
-                case PACK -> readPack(in, container);
-                case RECALLS -> readRecalls(in, container);
+                case IMPORTS_FORMAT -> readImports(in, container);
+                case PACK_FORMAT -> readPack(in, container);
+                case RECALLS_FORMAT -> readRecalls(in, container);
                 default -> readCommit(in, container);
             };
             return new Operation(id, time, command, lag, ahead,
@@ -150,9 +150,9 @@ final class CommitCodec {
     }
 
     static byte[] encode(Outcome.Each each) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(TYPICAL_COMMIT_BYTES);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
-            out.writeByte(EACH);
+            out.writeByte(BATCH_OUTCOME_FORMAT);
             writeList(out, each.outcomes(), (_, outcome) -> {
                 out.writeBoolean(outcome instanceof Outcome.Written);
                 if (outcome instanceof Outcome.Written(var version, var modified, var publicId)) {
@@ -284,9 +284,9 @@ final class CommitCodec {
         out.writeUTF(head.key().value());
         out.writeLong(head.size());
         out.writeUTF(head.etag());
-        writeTexts(out, head.attributes().headers());
-        writeTexts(out, head.attributes().metadata());
-        writeTexts(out, head.tags().pairs());
+        writeStringMap(out, head.attributes().headers());
+        writeStringMap(out, head.attributes().metadata());
+        writeStringMap(out, head.tags().pairs());
         writeList(out, head.checksums(), (_, checksum) -> {
             out.writeUTF(checksum.algorithm().name());
             out.writeUTF(checksum.value());
@@ -299,7 +299,7 @@ final class CommitCodec {
 
     private static ObjectHead readHead(DataInputStream in) throws IOException {
         return new ObjectHead(new ObjectKey(in.readUTF()), in.readLong(), in.readUTF(),
-                new ObjectAttributes(readTexts(in), readTexts(in)), new Tags(readTexts(in)),
+                new ObjectAttributes(readStringMap(in), readStringMap(in)), new Tags(readStringMap(in)),
                 readList(in, _ -> new Checksum(ChecksumAlgorithm.valueOf(in.readUTF()), in.readUTF(),
                         Checksum.Kind.valueOf(in.readUTF()))),
                 new StoragePolicyName(in.readUTF()), readList(in, DataInputStream::readLong), readLock(readBytes(in)));
@@ -335,14 +335,14 @@ final class CommitCodec {
         return bytes.length == 0 ? WriteCondition.ALWAYS : Cbor.decode(bytes, WriteCondition.class);
     }
 
-    private static void writeTexts(DataOutputStream out, Map<String, String> texts) throws IOException {
+    private static void writeStringMap(DataOutputStream out, Map<String, String> texts) throws IOException {
         writeList(out, List.copyOf(texts.entrySet()), (_, text) -> {
             out.writeUTF(text.getKey());
             out.writeUTF(text.getValue());
         });
     }
 
-    private static Map<String, String> readTexts(DataInputStream in) throws IOException {
+    private static Map<String, String> readStringMap(DataInputStream in) throws IOException {
         Map<String, String> texts = new TreeMap<>();
         for (int left = in.readInt(); left > 0; left--) {
             texts.put(in.readUTF(), in.readUTF());

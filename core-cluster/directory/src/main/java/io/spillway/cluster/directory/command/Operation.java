@@ -31,12 +31,12 @@ public record Operation(OperationId id, Instant time, Command command, Optional<
         this(id, time, command, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
-    public Operation at(FormatLevel other) {
+    public Operation withLevel(FormatLevel other) {
         return new Operation(id, time, command, lag, ahead, origin, other);
     }
 
     /** Returns the time that has certainly passed, by which locks expire. */
-    public Instant passed() {
+    public Instant safeTime() {
         return time.minus(lag.orElse(Duration.ZERO));
     }
 

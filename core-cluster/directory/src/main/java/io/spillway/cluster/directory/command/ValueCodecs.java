@@ -43,46 +43,46 @@ final class ValueCodecs {
     private ValueCodecs() {}
 
     static void register(SimpleModule module) {
-        PlaceLists.register(module);
-        text(module, AccountName.class, AccountName::value, AccountName::new);
-        text(module, ContainerName.class, ContainerName::value, ContainerName::new);
-        text(module, NamespaceName.class, NamespaceName::value, NamespaceName::new);
-        text(module, ObjectKey.class, ObjectKey::value, ObjectKey::new);
-        text(module, StoragePolicyName.class, StoragePolicyName::value, StoragePolicyName::new);
-        text(module, Period.class, Period::toString, Period::parse);
-        hex(module, ContainerRef.class, ContainerRef::value, ContainerRef::new);
-        hex(module, ChunkId.class, ChunkId::value, ChunkId::new);
-        hex(module, VersionId.class, VersionId::value, VersionId::new);
-        hex(module, UploadId.class, UploadId::value, UploadId::new);
-        hex(module, IntentId.class, IntentId::value, IntentId::new);
-        hex(module, WriteId.class, WriteId::value, WriteId::new);
-        hex(module, OperationId.class, OperationId::value, OperationId::new);
-        bytes(module, NodeId.class, id -> uuidBytes(id.value()), bytes -> new NodeId(uuid(bytes)));
-        bytes(module, ClusterId.class, id -> uuidBytes(id.value()), bytes -> new ClusterId(uuid(bytes)));
-        bytes(module, VolumeId.class, id -> uuidBytes(id.value()), bytes -> new VolumeId(uuid(bytes)));
-        bytes(module, BlockCrcs.class, BlockCrcs::bytes, BlockCrcs::new);
-        bytes(module, InlineBytes.class, InlineBytes::bytes, InlineBytes::new);
-        bytes(module, SealedSecret.class, SealedSecret::bytes, SealedSecret::new);
-        bytes(module, PackEntry.class,
+        PackEntryListCodec.register(module);
+        registerText(module, AccountName.class, AccountName::value, AccountName::new);
+        registerText(module, ContainerName.class, ContainerName::value, ContainerName::new);
+        registerText(module, NamespaceName.class, NamespaceName::value, NamespaceName::new);
+        registerText(module, ObjectKey.class, ObjectKey::value, ObjectKey::new);
+        registerText(module, StoragePolicyName.class, StoragePolicyName::value, StoragePolicyName::new);
+        registerText(module, Period.class, Period::toString, Period::parse);
+        registerHex(module, ContainerRef.class, ContainerRef::value, ContainerRef::new);
+        registerHex(module, ChunkId.class, ChunkId::value, ChunkId::new);
+        registerHex(module, VersionId.class, VersionId::value, VersionId::new);
+        registerHex(module, UploadId.class, UploadId::value, UploadId::new);
+        registerHex(module, IntentId.class, IntentId::value, IntentId::new);
+        registerHex(module, WriteId.class, WriteId::value, WriteId::new);
+        registerHex(module, OperationId.class, OperationId::value, OperationId::new);
+        registerBytes(module, NodeId.class, id -> uuidBytes(id.value()), bytes -> new NodeId(uuid(bytes)));
+        registerBytes(module, ClusterId.class, id -> uuidBytes(id.value()), bytes -> new ClusterId(uuid(bytes)));
+        registerBytes(module, VolumeId.class, id -> uuidBytes(id.value()), bytes -> new VolumeId(uuid(bytes)));
+        registerBytes(module, BlockCrcs.class, BlockCrcs::bytes, BlockCrcs::new);
+        registerBytes(module, InlineBytes.class, InlineBytes::bytes, InlineBytes::new);
+        registerBytes(module, SealedSecret.class, SealedSecret::bytes, SealedSecret::new);
+        registerBytes(module, PackEntry.class,
                 value -> ByteBuffer.allocate(16).putLong(value.offset()).putLong(value.length()).array(),
                 ValueCodecs::packEntry);
-        bytes(module, Instant.class, ValueCodecs::instantBytes, ValueCodecs::instant);
-        bytes(module, Duration.class, value -> longBytes(value.toMillis()),
+        registerBytes(module, Instant.class, ValueCodecs::instantBytes, ValueCodecs::instant);
+        registerBytes(module, Duration.class, value -> longBytes(value.toMillis()),
                 bytes -> Duration.ofMillis(ByteBuffer.wrap(bytes).getLong()));
     }
 
-    private static <T> void hex(SimpleModule module, Class<T> type, Function<T, String> get,
+    private static <T> void registerHex(SimpleModule module, Class<T> type, Function<T, String> get,
             Function<String, T> make) {
-        bytes(module, type, value -> HEX.parseHex(get.apply(value)), bytes -> make.apply(HEX.formatHex(bytes)));
+        registerBytes(module, type, value -> HEX.parseHex(get.apply(value)), bytes -> make.apply(HEX.formatHex(bytes)));
     }
 
-    private static <T> void text(SimpleModule module, Class<T> type, Function<T, String> get,
+    private static <T> void registerText(SimpleModule module, Class<T> type, Function<T, String> get,
             Function<String, T> make) {
         add(module, type, (value, generator) -> generator.writeString(get.apply(value)),
                 parser -> make.apply(parser.getText()));
     }
 
-    private static <T> void bytes(SimpleModule module, Class<T> type, Function<T, byte[]> get,
+    private static <T> void registerBytes(SimpleModule module, Class<T> type, Function<T, byte[]> get,
             Function<byte[], T> make) {
         add(module, type, (value, generator) -> generator.writeBinary(get.apply(value)),
                 parser -> make.apply(parser.getBinaryValue()));

@@ -20,7 +20,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 
 /** Reads a bucket's metadata backup for salvage. Thread-safe. */
 public final class BackupContents implements AutoCloseable {
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
     private static final byte[] FIRST = new byte[0];
 
     private final ContainerFile open;
@@ -32,21 +32,21 @@ public final class BackupContents implements AutoCloseable {
     }
 
     /** @param stamp orders the versions of a key */
-    public record Listed(ObjectKey key, VersionId version, long stamp, boolean expired) {}
+    public record ListedVersion(ObjectKey key, VersionId version, long stamp, boolean expired) {}
 
     /** Reports all versions and delete markers. */
-    public synchronized void list(Consumer<Listed> found) {
-        Function<VersionRow, Listed> live = row -> new Listed(row.key(), row.version(),
-                row.current() ? Long.MAX_VALUE - 1 : row.value().stamp(), false);
-        rows((key, id) -> VersionTable.behind(file, key, id, PAGE)).map(live).forEach(found);
-        rows((_, id) -> FormerTable.behind(file, id, PAGE)).map(live).forEach(found);
-        rows((_, id) -> ExpiredTable.behind(file, id, PAGE)).map(row -> new Listed(row.key(), row.version(), 0, true))
+    public synchronized void list(Consumer<ListedVersion> found) {
+        Function<VersionRow, ListedVersion> live = row -> new ListedVersion(row.key(), row.version(),
+                row.isCurrent() ? Long.MAX_VALUE - 1 : row.value().stamp(), false);
+        rows((key, id) -> VersionTable.listAfter(file, key, id, PAGE_SIZE)).map(live).forEach(found);
+        rows((_, id) -> NoncurrentTable.listAfter(file, id, PAGE_SIZE)).map(live).forEach(found);
+        rows((_, id) -> ExpiredTable.listAfter(file, id, PAGE_SIZE)).map(row -> new ListedVersion(row.key(), row.version(), 0, true))
                 .forEach(found);
     }
 
     private static Stream<VersionRow> rows(BiFunction<byte[], byte[], List<VersionRow>> after) {
         return Stream.iterate(after.apply(FIRST, FIRST), page -> !page.isEmpty(),
-                page -> after.apply(page.getLast().utf8(), page.getLast().raw())).flatMap(List::stream);
+                page -> after.apply(page.getLast().keyBytes(), page.getLast().rawId())).flatMap(List::stream);
     }
 
     public synchronized <T> T read(Function<ContainerReads, T> reads) {
@@ -54,7 +54,7 @@ public final class BackupContents implements AutoCloseable {
     }
 
     /** Returns the write ID of each metachunk of a version, in order. */
-    public synchronized List<String> writes(VersionId version) {
+    public synchronized List<String> writeIds(VersionId version) {
         return file.all("SELECT lower(hex(write)) FROM metachunk WHERE owner=? ORDER BY idx", row -> row.text(1),
                 Ids.raw(version));
     }
@@ -64,7 +64,7 @@ public final class BackupContents implements AutoCloseable {
     }
 
     /** Whether the backup knows what became of a write: it is in a version, deleted or abandoned. Parts of open uploads are undecided. */
-    public synchronized boolean hasDecided(WriteId write, Optional<UploadId> upload) {
+    public synchronized boolean isWriteResolved(WriteId write, Optional<UploadId> upload) {
         WriteState state = WriteTable.state(file, write);
         return (state == WriteState.COMMITTED || state == WriteState.ABANDONED)
                 && upload.flatMap(id -> UploadTable.find(file, id)).filter(found -> found.completed().isEmpty())
@@ -74,11 +74,11 @@ public final class BackupContents implements AutoCloseable {
     /** The remote objects that the bucket owned, by pages. */
     public Iterable<List<RemoteObject>> remoteObjects() {
         return () -> Stream.iterate(packs(0), page -> !page.isEmpty(), page -> packs(page.getLast().id()))
-                .map(page -> page.stream().map(PackTable.Stored::object).toList()).iterator();
+                .map(page -> page.stream().map(PackTable.PackRow::object).toList()).iterator();
     }
 
-    private synchronized List<PackTable.Stored> packs(long after) {
-        return PackTable.behind(file, after, PAGE);
+    private synchronized List<PackTable.PackRow> packs(long after) {
+        return PackTable.listAfter(file, after, PAGE_SIZE);
     }
 
     @Override

@@ -5,19 +5,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.LoggedFile;
 import io.spillway.cluster.directory.sqlite.OnlineCopy;
-import io.spillway.cluster.directory.sqlite.RuleBrokenException;
+import io.spillway.cluster.directory.sqlite.ConstraintViolationException;
 import io.spillway.cluster.directory.sqlite.Table;
 
 /** An incremental backup: the keys of the rows that changed since a mark, and those of the rows that still exist. */
 public final class BackupIncrement {
     /** A read transaction over this many journal entries takes some tens of milliseconds. */
-    private static final int STEP = 10_000;
+    private static final int ENTRIES_PER_STEP = 10_000;
 
     private BackupIncrement() {}
 
@@ -38,19 +38,19 @@ public final class BackupIncrement {
             return false;
         }
         try (Database reader = file.connect()) {
-            List<Table> tables = ContainerCopy.tables(reader, inline);
+            List<Table> tables = ContainerSnapshot.tables(reader, inline);
             OnlineCopy.attach(reader, increment, maxBytes);
             reader.execute(
                     "CREATE TABLE copy.changed (%1$s, PRIMARY KEY (%1$s)) WITHOUT ROWID".formatted(Table.KEY_LIST));
             reader.execute("CREATE TEMP TABLE page (" + Table.KEY_LIST + ")");
             Progress progress = Progress.MORE;
-            for (long next = start.get(); progress == Progress.MORE; next += STEP) {
+            for (long next = start.get(); progress == Progress.MORE; next += ENTRIES_PER_STEP) {
                 long after = next;
                 progress = file.step(reader, _ -> true, _ -> copyPage(reader, tables, after, inline));
             }
             if (inline instanceof InlineObjects.Unheld) {
                 // Holds are evaluated on the increment, by queries that join several tables.
-                tables.forEach(table -> define(reader, table));
+                tables.forEach(table -> createTable(reader, table));
             }
             return progress == Progress.DONE;
         }
@@ -60,7 +60,7 @@ public final class BackupIncrement {
     public static void verify(Path increment) {
         try (Database written = Database.open(increment, ContainerSchema.FORMAT)) {
             written.requireIntegrity();
-            written.requireRows(Set.of("container", "stream"));
+            written.verifyAllRows(Set.of("container", "stream"));
         }
     }
 
@@ -69,13 +69,13 @@ public final class BackupIncrement {
     }
 
     private static Progress copyPage(Database reader, List<Table> tables, long after, InlineObjects inline) {
-        if (BackupJournal.first(reader) > after || !BackupJournal.isRunning(reader)) {
+        if (BackupJournal.firstId(reader) > after || !BackupJournal.isRunning(reader)) {
             return Progress.TRIMMED;
         }
         reader.update("DELETE FROM page");
         reader.update("INSERT INTO page VALUES ('container',1,0,0)");
         reader.update("INSERT INTO page SELECT " + Table.KEY_LIST + " FROM journal WHERE id>? AND id<=?", after,
-                after + STEP);
+                after + ENTRIES_PER_STEP);
         if (tables.stream().anyMatch(table -> table.name().equals("protection"))) {
             // InlineBodies.omitMoved must see whether the bucket is protected.
             reader.update("INSERT INTO page SELECT 'protection', id, 0, 0 FROM main.protection WHERE target NOT NULL");
@@ -93,18 +93,18 @@ public final class BackupIncrement {
             }
         }
         reader.update("INSERT OR IGNORE INTO copy.changed SELECT * FROM page");
-        for (Table table : listed(reader, tables, "page")) {
-            define(reader, table);
+        for (Table table : changedTables(reader, tables, "page")) {
+            createTable(reader, table);
             table.refresh(reader, "page");
         }
-        return BackupJournal.last(reader) > after + STEP ? Progress.MORE : Progress.DONE;
+        return BackupJournal.lastId(reader) > after + ENTRIES_PER_STEP ? Progress.MORE : Progress.DONE;
     }
 
-    private static void define(Database reader, Table table) {
+    private static void createTable(Database reader, Table table) {
         reader.execute(table.definition().replaceFirst("TABLE ", "TABLE IF NOT EXISTS copy."));
     }
 
-    private static List<Table> listed(Database file, List<Table> tables, String keyList) {
+    private static List<Table> changedTables(Database file, List<Table> tables, String keyList) {
         List<String> names = file.all("SELECT DISTINCT tbl FROM " + keyList, row -> row.text(1));
         return tables.stream().filter(table -> names.contains(table.name())).toList();
     }
@@ -117,21 +117,21 @@ public final class BackupIncrement {
     }
 
     /** Turns a full backup of the increment's parent into one of the increment's own state. */
-    public static void apply(Path full, Path increment) throws UnusableCopyException {
+    public static void apply(Path full, Path increment) throws UnusableBackupException {
         try (Database file = Database.open(full, ContainerSchema.FORMAT)) {
             // A failed merge is thrown away. Without a WAL, a full disk cannot go unnoticed at closing.
             file.execute("PRAGMA journal_mode=OFF");
-            List<Table> tables = ContainerCopy.tables(file);
+            List<Table> tables = ContainerSnapshot.tables(file);
             file.update("ATTACH ? AS increment", increment.toString());
             file.update("BEGIN");
-            for (Table table : listed(file, tables, "increment.changed")) {
+            for (Table table : changedTables(file, tables, "increment.changed")) {
                 file.execute("DELETE FROM main." + table.name() + " WHERE " + table.listedIn("increment.changed"));
                 file.execute("INSERT INTO main.%1$s SELECT * FROM increment.%1$s".formatted(table.name()));
             }
-            file.execute(HeldTable.NEEDS_FILL.formatted("main"));
+            file.execute(ReverseDirectoryTable.NEEDS_FILL.formatted("main"));
             file.update("COMMIT");
-        } catch (DamagedFileException | RuleBrokenException e) {
-            throw new UnusableCopyException(String.valueOf(e.getMessage()), e);
+        } catch (DamagedFileException | ConstraintViolationException e) {
+            throw new UnusableBackupException(String.valueOf(e.getMessage()), e);
         }
     }
 }

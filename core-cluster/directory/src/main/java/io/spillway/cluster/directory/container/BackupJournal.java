@@ -24,11 +24,11 @@ final class BackupJournal {
     private static final long ENTRIES_PER_OBJECT = 4;
     private static final long SPARE_ENTRIES = 100_000;
     /** This exceeds the entries that a second of writes adds, and takes a few milliseconds to delete. */
-    private static final long TRIMMED_AT_ONCE = 100_000;
+    private static final long TRIM_BATCH_SIZE = 100_000;
     /** Emptying the whole table frees pages without visiting their rows. Later trims remove a longer journal. */
-    private static final long TRUNCATED_AT_ONCE = 20 * TRIMMED_AT_ONCE;
+    private static final long MAX_ENTRIES_TO_TRUNCATE = 20 * TRIM_BATCH_SIZE;
     /** A journal with fewer entries takes less than a MiB, and is not worth stopping. */
-    private static final long MIN_OUTGROWN = 15_000;
+    private static final long MIN_ENTRIES_TO_STOP = 15_000;
 
     /** The table name in the last entry of a journal whose triggers are gone. */
     private static final String STOPPED = "-";
@@ -62,10 +62,10 @@ final class BackupJournal {
         Database file = tx.file();
         if (!isActive(file)) {
             // After a stop, it must cover no earlier mark, and reuse no id.
-            long last = last(file);
+            long last = lastId(file);
             file.update("DELETE FROM journal");
             file.update("INSERT INTO journal VALUES (?,?,'',0,0,0)", last + 1, last == 0 ? -1 : tx.now() - 1);
-            ContainerCopy.tables(file).stream().filter(table -> !table.name().equals("container"))
+            ContainerSnapshot.tables(file).stream().filter(table -> !table.name().equals("container"))
                     .flatMap(table -> table.triggers("journal",
                             "INSERT INTO journal VALUES (NULL,(SELECT log_time FROM container),%s)").stream())
                     .forEach(trigger -> file.execute("CREATE TRIGGER " + trigger));
@@ -76,18 +76,18 @@ final class BackupJournal {
     /** Removes entries that no chain needs, or that exceed the bound. Stops a full journal that no backup can continue from. */
     static void trim(Transaction tx) {
         Database file = tx.file();
-        long last = tx.header().level.isAtLeast(FormatLevel.V24) ? last(file) : 0;
+        long last = tx.header().level.isAtLeast(FormatLevel.V24) ? lastId(file) : 0;
         if (last > 0) {
             long needed = Backups.oldestMark(tx.header()).flatMap(mark -> lastBefore(file, mark)).orElse(0L);
             boolean running = isRunning(file);
             long bound = running ? last - ENTRIES_PER_OBJECT * tx.header().objects - SPARE_ENTRIES : last;
-            if (running && bound > first(file)
+            if (running && bound > firstId(file)
                     && Backups.recorded(tx.header()).stream().flatMap(backup -> backup.marks().stream())
                             .max(Long::compare).flatMap(mark -> lastBefore(file, mark)).isEmpty()) {
                 stopAfter(tx, last);
             }
             file.update("DELETE FROM journal WHERE id<?",
-                    Math.min(Math.max(needed, bound), first(file) + TRIMMED_AT_ONCE));
+                    Math.min(Math.max(needed, bound), firstId(file) + TRIM_BATCH_SIZE));
         }
     }
 
@@ -98,10 +98,10 @@ final class BackupJournal {
     static void stopIfOutgrown(Transaction tx) {
         if (tx.header().level.isAtLeast(FormatLevel.V26) && tx.header().openIntents == 0
                 && ProtectionRow.of(tx).target() == null && isRunning(tx.file())) {
-            long last = last(tx.file());
-            long entries = last - first(tx.file());
-            if (entries > Math.max(MIN_OUTGROWN, ENTRIES_PER_OBJECT / 2 * tx.header().objects)) {
-                if (entries <= TRUNCATED_AT_ONCE) {
+            long last = lastId(tx.file());
+            long entries = last - firstId(tx.file());
+            if (entries > Math.max(MIN_ENTRIES_TO_STOP, ENTRIES_PER_OBJECT / 2 * tx.header().objects)) {
+                if (entries <= MAX_ENTRIES_TO_TRUNCATE) {
                     tx.file().update("DELETE FROM journal");
                 }
                 stopAfter(tx, last);
@@ -120,8 +120,8 @@ final class BackupJournal {
     /** The last entry that is older than the mark; empty if the journal does not cover it. Ids have no gaps. */
     static Optional<Long> lastBefore(Database file, long mark) {
         Optional<Long> found = Optional.empty();
-        long low = first(file);
-        long high = last(file);
+        long low = firstId(file);
+        long high = lastId(file);
         while (low <= high) {
             // The first entry decides whether the mark is covered.
             long middle = found.isEmpty() ? low : (low + high) >>> 1;
@@ -135,11 +135,11 @@ final class BackupJournal {
         return found;
     }
 
-    static long first(Database file) {
+    static long firstId(Database file) {
         return file.one("SELECT min(id) FROM journal", row -> row.number(1)).orElseThrow();
     }
 
-    static long last(Database file) {
+    static long lastId(Database file) {
         return file.one("SELECT max(id) FROM journal", row -> row.number(1)).orElseThrow();
     }
 }

@@ -17,7 +17,7 @@ import io.spillway.cluster.directory.command.Cbor;
  * one from its target.
  */
 final class Backups {
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
 
     private Backups() {}
 
@@ -31,7 +31,7 @@ final class Backups {
             Optional<ContainerBackups.Chain> chain) {}
 
     /** Chunk files were replaced. Two backups are due, since the next to be recorded may have been copied already. */
-    static void outdate(Header header) {
+    static void markOutdated(Header header) {
         if (header.backup != null && header.level.isAtLeast(FormatLevel.V24)) {
             header.backup = Cbor.encodeList(
                     of(header).stream()
@@ -51,7 +51,7 @@ final class Backups {
     }
 
     /** A restored file has no journal, so it continues no chain. */
-    static void restored(Header header, RemoteObject backup) {
+    static void recordRestore(Header header, RemoteObject backup) {
         header.backup = Cbor.encodeList(
                 of(header).stream().map(each -> new Recorded(each.object, each.sequence, each.owed, Optional.empty()))
                         .toList(),
@@ -77,22 +77,22 @@ final class Backups {
     }
 
     /** Schedules the backups of a deleted container for deletion, since no newer backup will replace them. */
-    static void leave(Transaction tx, long grace) {
-        long due = Math.max(grace, tx.now() + ProtectionRow.of(tx).keepAt(tx.passed()));
-        of(tx.header()).forEach(each -> GarbageTable.noteAlone(tx, each.object(), due));
+    static void scheduleDeletion(Transaction tx, long grace) {
+        long due = Math.max(grace, tx.now() + ProtectionRow.of(tx).retentionAt(tx.safeTime()));
+        of(tx.header()).forEach(each -> GarbageTable.noteUnsharedObject(tx, each.object(), due));
         tx.header().backup = null;
     }
 
     /**
-     * Cancels the garbage notes of {@link #leave} for a reopened container, because they would delete its next backups
+     * Cancels the garbage notes of {@link #scheduleDeletion} for a reopened container, because they would delete its next backups
      * too.
      */
-    static void stay(Transaction tx) {
-        for (List<GarbageNote> page = GarbageTable.all(tx.file(), 0, PAGE); !page.isEmpty(); page = GarbageTable
-                .all(tx.file(), page.getLast().id(), PAGE)) {
+    static void cancelDeletion(Transaction tx) {
+        for (List<GarbageNote> page = GarbageTable.listAfter(tx.file(), 0, PAGE_SIZE); !page.isEmpty(); page = GarbageTable
+                .listAfter(tx.file(), page.getLast().id(), PAGE_SIZE)) {
             page.stream().filter(note -> note instanceof GarbageNote.RemoteBytes bytes
                     && bytes.remote().key().contains("/backups/" + tx.header().ref + "/"))
-                    .forEach(note -> GarbageTable.forget(tx, note.id()));
+                    .forEach(note -> GarbageTable.deleteNote(tx, note.id()));
         }
     }
 

@@ -17,9 +17,9 @@ import io.spillway.cluster.api.transition.Intent.IntentId;
  */
 final class BatchRows {
     private final Transaction tx;
-    private final Map<IntentId, IntentTable.Stored> intents = new HashMap<>();
+    private final Map<IntentId, IntentTable.IntentRow> intents = new HashMap<>();
     private final Map<VersionId, VersionRow> versions = new HashMap<>();
-    private final Map<ByteBuffer, MetachunkTable.Stored> metachunks = new HashMap<>();
+    private final Map<ByteBuffer, MetachunkTable.MetachunkRow> metachunks = new HashMap<>();
 
     private BatchRows(Transaction tx) {
         this.tx = tx;
@@ -27,14 +27,14 @@ final class BatchRows {
 
     static BatchRows ofVersions(Transaction tx, List<Generation> wanted) {
         var rows = new BatchRows(tx);
-        VersionTable.narrow(tx.file(), wanted.stream().map(Generation::key).toList())
+        VersionTable.findRows(tx.file(), wanted.stream().map(Generation::key).toList())
                 .forEach(row -> rows.versions.put(row.version(), row));
         return rows;
     }
 
     /** Reads intents, their versions, and the first metachunk of each. */
     static BatchRows ofIntents(Transaction tx, IntentTable.Writer table, List<IntentId> ids) {
-        List<IntentTable.Stored> found = table.stored(ids);
+        List<IntentTable.IntentRow> found = table.load(ids);
         List<Generation> wanted = found.stream().map(stored -> stored.intent().generation()).toList();
         BatchRows rows = ofVersions(tx, wanted);
         found.forEach(stored -> rows.intents.put(stored.intent().id(), stored));
@@ -44,26 +44,26 @@ final class BatchRows {
     }
 
     /** Returns nothing for an intent that the command has named before. */
-    Optional<IntentTable.Stored> takeIntent(IntentId id) {
+    Optional<IntentTable.IntentRow> takeIntent(IntentId id) {
         return Optional.ofNullable(intents.remove(id));
     }
 
     /** Returns the version's row only if it was read ahead. */
     Optional<VersionRow> takeCurrent(Generation wanted) {
         return Optional.ofNullable(versions.remove(wanted.version()))
-                .filter(row -> Arrays.equals(row.utf8(), wanted.key().utf8()));
+                .filter(row -> Arrays.equals(row.keyBytes(), wanted.key().utf8()));
     }
 
     /** Returns the version's row, if it is exactly this generation. */
     Optional<VersionRow> takeVersion(Generation wanted) {
         return takeCurrent(wanted).filter(row -> row.size() == wanted.length() && row.digest().equals(wanted.digest()))
-                .or(() -> IntentCommands.generation(tx, wanted));
+                .or(() -> IntentCommands.findGeneration(tx, wanted));
     }
 
-    List<MetachunkTable.Stored> takeMetachunks(VersionRow version) {
-        MetachunkTable.Stored first = metachunks.remove(ByteBuffer.wrap(version.raw()));
+    List<MetachunkTable.MetachunkRow> takeMetachunks(VersionRow version) {
+        MetachunkTable.MetachunkRow first = metachunks.remove(ByteBuffer.wrap(version.rawId()));
         return first != null && version.value().metachunks() == 1
                 ? List.of(first)
-                : MetachunkTable.rows(tx.file(), version.raw());
+                : MetachunkTable.rows(tx.file(), version.rawId());
     }
 }

@@ -24,7 +24,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
     /**
      * A condition with more bind values is filtered by key range only, because such long SQL costs more than it saves.
      */
-    private static final int MOST_VALUES = 2_000;
+    private static final int MAX_BIND_VALUES = 2_000;
     private static final String NEVER = "0";
     private static final String ALWAYS = "1";
 
@@ -44,13 +44,13 @@ final class CandidateCondition implements PredicateVisitor<String> {
     static Text of(Predicate candidates, Instant now, boolean fileTimes) {
         var condition = new CandidateCondition(now, fileTimes);
         String sql = candidates.accept(condition);
-        return condition.values.size() <= MOST_VALUES
+        return condition.values.size() <= MAX_BIND_VALUES
                 ? new Text(sql, List.copyOf(condition.values))
                 : new Text(ALWAYS, List.of());
     }
 
     /** Returns the instant minus the duration, rounded down to milliseconds. */
-    static long millis(Instant instant, Duration before) {
+    static long millisBefore(Instant instant, Duration before) {
         return floor(nanos(instant).subtract(nanos(before)));
     }
 
@@ -61,14 +61,14 @@ final class CandidateCondition implements PredicateVisitor<String> {
 
     @Override
     public String and(Predicate.And node) {
-        return joined(" AND ", node.parts());
+        return joinBalanced(" AND ", node.parts());
     }
 
     @Override
     public String or(Predicate.Or node) {
         List<Predicate> prefixes = node.parts().stream().filter(Predicate.KeyStartsWith.class::isInstance).toList();
         if (prefixes.isEmpty()) {
-            return joined(" OR ", node.parts());
+            return joinBalanced(" OR ", node.parts());
         }
         List<byte[]> bounds = KeyRange.of(Predicate.or(prefixes)).stream()
                 .flatMap(range -> Stream.of(range.low(), range.high())).toList();
@@ -91,18 +91,18 @@ final class CandidateCondition implements PredicateVisitor<String> {
     }
 
     /** Joins the parts as a balanced tree, because a flat list could exceed SQLite's expression depth limit. */
-    private String joined(String operator, List<Predicate> parts) {
+    private String joinBalanced(String operator, List<Predicate> parts) {
         if (parts.size() == 1) {
             return parts.getFirst().accept(this);
         }
         int half = parts.size() / 2;
-        return "(" + joined(operator, parts.subList(0, half)) + operator
-                + joined(operator, parts.subList(half, parts.size())) + ")";
+        return "(" + joinBalanced(operator, parts.subList(0, half)) + operator
+                + joinBalanced(operator, parts.subList(half, parts.size())) + ")";
     }
 
     @Override
     public String size(Predicate.SizeIs node) {
-        return compared("v.size", node.relation(), node.bytes());
+        return comparison("v.size", node.relation(), node.bytes());
     }
 
     @Override
@@ -114,15 +114,15 @@ final class CandidateCondition implements PredicateVisitor<String> {
             case FILE_AGE -> FileTimeTable.TIME;
             case AGE -> "v.created";
             case IDLE -> "coalesce(v.last_read, v.created)";
-            case NONCURRENT_AGE -> throw unanswered(node);
+            case NONCURRENT_AGE -> throw unsupportedPredicate(node);
         };
         // now - start > duration where start < now - duration.
-        return time(start, node.relation().mirrored(), nanos(now).subtract(nanos(node.duration())));
+        return timeComparison(start, node.relation().mirrored(), nanos(now).subtract(nanos(node.duration())));
     }
 
     @Override
     public String created(Predicate.CreatedIs node) {
-        return time("v.created", node.relation(), nanos(node.instant()));
+        return timeComparison("v.created", node.relation(), nanos(node.instant()));
     }
 
     private static BigInteger nanos(Instant instant) {
@@ -135,15 +135,15 @@ final class CandidateCondition implements PredicateVisitor<String> {
                 .add(BigInteger.valueOf(duration.getNano()));
     }
 
-    private String time(String column, Relation relation, BigInteger bound) {
+    private String timeComparison(String column, Relation relation, BigInteger bound) {
         long below = floor(bound);
         boolean between = !BigInteger.valueOf(below).multiply(NANOS_PER_MILLI).equals(bound);
         if (!between) {
-            return compared(column, relation, below);
+            return comparison(column, relation, below);
         }
         return switch (relation) {
-            case LESS, LESS_OR_EQUAL -> compared(column, Relation.LESS_OR_EQUAL, below);
-            case GREATER, GREATER_OR_EQUAL -> compared(column, Relation.GREATER, below);
+            case LESS, LESS_OR_EQUAL -> comparison(column, Relation.LESS_OR_EQUAL, below);
+            case GREATER, GREATER_OR_EQUAL -> comparison(column, Relation.GREATER, below);
             case EQUAL -> NEVER;
             case NOT_EQUAL -> ALWAYS;
         };
@@ -156,7 +156,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
         return floor.min(BigInteger.valueOf(Long.MAX_VALUE)).max(BigInteger.valueOf(Long.MIN_VALUE)).longValueExact();
     }
 
-    private String compared(String column, Relation relation, long value) {
+    private String comparison(String column, Relation relation, long value) {
         values.add(value);
         return column + switch (relation) {
             case LESS -> "<?";
@@ -170,7 +170,7 @@ final class CandidateCondition implements PredicateVisitor<String> {
 
     @Override
     public String mtime(Predicate.MtimeIs node) {
-        return fileTimes ? time(FileTimeTable.TIME, node.relation(), nanos(node.instant())) : ALWAYS;
+        return fileTimes ? timeComparison(FileTimeTable.TIME, node.relation(), nanos(node.instant())) : ALWAYS;
     }
 
     @Override
@@ -183,67 +183,67 @@ final class CandidateCondition implements PredicateVisitor<String> {
 
     @Override
     public String not(Predicate.Not node) {
-        throw unanswered(node);
+        throw unsupportedPredicate(node);
     }
 
     @Override
-    public String place(Predicate.PlaceIs node) {
-        throw unanswered(node);
+    public String place(Predicate.VersionPositionIs node) {
+        throw unsupportedPredicate(node);
     }
 
     @Override
     public String flag(Predicate.IsSet node) {
-        throw unanswered(node);
+        throw unsupportedPredicate(node);
     }
 
     @Override
     public String text(Predicate.TextIs node) {
-        throw unanswered(node);
+        throw unsupportedPredicate(node);
     }
 
     @Override
     public String textIn(Predicate.TextIn node) {
-        throw unanswered(node);
+        throw unsupportedPredicate(node);
     }
 
     @Override
     public String hasTag(Predicate.HasTag node) {
-        throw unanswered(node);
+        throw unsupportedPredicate(node);
     }
 
     @Override
     public String date(Predicate.NowIs node) {
-        throw unanswered(node);
+        throw unsupportedPredicate(node);
     }
 
     @Override
     public String folderSize(Predicate.FolderSizeIs node) {
-        throw unanswered(node);
+        throw unsupportedPredicate(node);
     }
 
     @Override
     public String reads(Predicate.ReadsAtLeast node) {
-        long since = millis(now, node.period());
+        long since = millisBefore(now, node.period());
 
         // The last read is less than a step behind the latest counted one, which spares most rows the lookup.
-        String lately = compared("coalesce(v.last_read, 0)", Relation.GREATER,
-                since - VersionTable.READ_STEP.toMillis());
-        String last = node.count() == 1 ? compared("v.last_read", Relation.GREATER, since) + " OR " : "";
-        values.add(ReadTable.time(Math.max(0, since)));
+        String lately = comparison("coalesce(v.last_read, 0)", Relation.GREATER,
+                since - VersionTable.LAST_READ_GRANULARITY.toMillis());
+        String last = node.count() == 1 ? comparison("v.last_read", Relation.GREATER, since) + " OR " : "";
+        values.add(ReadTable.encodeTime(Math.max(0, since)));
         return "(" + lately + " AND (" + last + ReadTable.isAfter(node.count()) + "))";
     }
 
     @Override
     public String locked(Predicate.IsLocked node) {
-        throw unanswered(node);
+        throw unsupportedPredicate(node);
     }
 
     @Override
     public String residual(Predicate.Residual node) {
-        throw unanswered(node);
+        throw unsupportedPredicate(node);
     }
 
-    private static IllegalStateException unanswered(Predicate node) {
+    private static IllegalStateException unsupportedPredicate(Predicate node) {
         return new IllegalStateException("a pushed-down condition holds " + node);
     }
 }

@@ -31,7 +31,7 @@ final class CandidatePage {
     private static final String INTENT = " LEFT JOIN intent i ON i.version=v.version AND i.open=1 ";
     private static final String QUERY = COLUMNS + "FROM version v" + INTENT;
 
-    private static final String FORMER = "SELECT " + FormerTable.COLUMNS + ", i.id FROM former v" + INTENT;
+    private static final String FORMER = "SELECT " + NoncurrentTable.COLUMNS + ", i.id FROM former v" + INTENT;
 
     /** The header that marks a manifest, which the encoded attributes contain verbatim. */
     private static final byte[] MANIFEST = Ids.utf8(ObjectAttributes.NONE
@@ -43,8 +43,8 @@ final class CandidatePage {
     /** May include an object whose metadata merely quotes the header of a manifest. */
     static List<Candidate> manifests(Database file, String prefix, Optional<ObjectKey> after, Optional<Instant> since) {
         byte[] low = Ids.utf8(prefix);
-        List<Object> values = new ArrayList<>(List.of(after.map(key -> Ids.next(key.utf8())).orElse(low),
-                Ids.behind(low).orElse(KeyRange.BEHIND_ALL), MANIFEST, MANIFEST_PAGE));
+        List<Object> values = new ArrayList<>(List.of(after.map(key -> Ids.successor(key.utf8())).orElse(low),
+                Ids.prefixEnd(low).orElse(KeyRange.AFTER_ALL_KEYS), MANIFEST, MANIFEST_PAGE));
         since.ifPresent(time -> values.add(time.toEpochMilli()));
         String range = since.isEmpty() ? "v.key>=?1 AND v.key<?2" : """
                 +v.key>=?1 AND +v.key<?2 AND v.key IN (SELECT key FROM version WHERE created>=?5
@@ -53,8 +53,8 @@ final class CandidatePage {
                 "WHERE " + range + " AND instr(a.value, ?3)>0 ORDER BY v.key LIMIT ?4", values);
     }
 
-    static List<Candidate> after(Database file, byte[] after, int limit) {
-        return file.all(ReadTable.standIn(file) + QUERY + "WHERE v.key>? ORDER BY v.key LIMIT ?",
+    static List<Candidate> listAfter(Database file, byte[] after, int limit) {
+        return file.all(ReadTable.missingTablePrefix(file) + QUERY + "WHERE v.key>? ORDER BY v.key LIMIT ?",
                 row -> read(file, row), after, limit);
     }
 
@@ -66,49 +66,49 @@ final class CandidatePage {
         List<Object> bound = new ArrayList<>(List.of(range.low(), range.high()));
         bound.addAll(values);
         bound.add(limit);
-        return file.allOnce(
-                ReadTable.standIn(file) + QUERY + "WHERE v.key>=? AND v.key<? AND +(" + condition
+        return file.allUncached(
+                ReadTable.missingTablePrefix(file) + QUERY + "WHERE v.key>=? AND v.key<? AND +(" + condition
                         + ") ORDER BY v.key LIMIT ?",
                 row -> read(file, row), bound);
     }
 
     /** Selects candidates with a FROM clause that names the index and aliases versions as {@code v}. */
     static List<Candidate> select(Database file, String from, String condition, List<Object> values) {
-        return file.allOnce(ReadTable.standIn(file) + COLUMNS + from + INTENT + condition, row -> read(file, row),
+        return file.allUncached(ReadTable.missingTablePrefix(file) + COLUMNS + from + INTENT + condition, row -> read(file, row),
                 values);
     }
 
     static Optional<Candidate> current(Database file, ObjectKey key) {
-        return file.one(ReadTable.standIn(file) + QUERY + "WHERE v.key=? ORDER BY v.version DESC LIMIT 1",
+        return file.one(ReadTable.missingTablePrefix(file) + QUERY + "WHERE v.key=? ORDER BY v.version DESC LIMIT 1",
                 row -> read(file, row), key.utf8());
     }
 
     static List<Optional<Candidate>> current(Database file, List<ObjectKey> keys) {
         Map<ObjectKey, Candidate> found = new HashMap<>();
-        file.allIn(ReadTable.standIn(file) + QUERY + "WHERE v.key IN", row -> read(file, row),
+        file.allIn(ReadTable.missingTablePrefix(file) + QUERY + "WHERE v.key IN", row -> read(file, row),
                 keys.stream().map(ObjectKey::utf8).toList())
                 .forEach(candidate -> found.put(candidate.generation().key(), candidate));
         return keys.stream().map(key -> Optional.ofNullable(found.get(key))).toList();
     }
 
     /** Finds a current, noncurrent or expired version. */
-    static Optional<Candidate> exact(Database file, ObjectKey key, VersionId version) {
-        return VersionTable.kept(file, key, version).filter(found -> !found.isMarker())
+    static Optional<Candidate> findVersion(Database file, ObjectKey key, VersionId version) {
+        return VersionTable.findRowAnywhere(file, key, version).filter(found -> !found.isMarker())
                 .map(found -> candidate(file, found, IntentTable.hasOpen(file, found.version())));
     }
 
     /** Lists noncurrent and expired versions after an ID. Delete markers are skipped because they have no data. */
-    static List<Candidate> former(Database file, byte[] after, int limit) {
+    static List<Candidate> listNoncurrent(Database file, byte[] after, int limit) {
         List<Candidate> found = new ArrayList<>(file.all(FORMER + "WHERE v.version>? AND v.size>0 ORDER BY v.version"
                 + " LIMIT ?", row -> readFormer(file, row), after, limit));
-        ExpiredTable.behind(file, after, limit).forEach(version -> found.add(candidate(file, version,
+        ExpiredTable.listAfter(file, after, limit).forEach(version -> found.add(candidate(file, version,
                 IntentTable.hasOpen(file, version.version()))));
         found.sort(Comparator.comparing(version -> version.generation().version().value()));
         return found.subList(0, Math.min(limit, found.size()));
     }
 
     private static Candidate readFormer(Database file, Row row) throws SQLException {
-        return candidate(file, FormerTable.read(row), row.bytesOrNull(12) != null);
+        return candidate(file, NoncurrentTable.read(row), row.bytesOrNull(12) != null);
     }
 
     private static Candidate read(Database file, Row row) throws SQLException {
@@ -118,22 +118,22 @@ final class CandidatePage {
                 row.number(12) == 0 ? Optional.empty() : ReadTable.find(file, version));
     }
 
-    static Candidate candidate(Database file, VersionRow version, boolean intended) {
-        return candidate(version, intended,
+    static Candidate candidate(Database file, VersionRow version, boolean hasOpenIntent) {
+        return candidate(version, hasOpenIntent,
                 version.value().attributes() == 0
                         ? ObjectAttributes.NONE
-                        : VersionTable.whole(file, version).head().attributes(),
+                        : VersionTable.loadVersion(file, version).head().attributes(),
                 ReadTable.find(file, version));
     }
 
-    private static Candidate candidate(VersionRow version, boolean intended,
+    private static Candidate candidate(VersionRow version, boolean hasOpenIntent,
             ObjectAttributes attributes, Optional<List<Instant>> reads) {
         return new Candidate(new Generation(version.key(), version.version(), version.size(), version.digest()),
                 Instant.ofEpochMilli(version.created()),
                 Optional.ofNullable(version.lastRead()).map(Instant::ofEpochMilli),
                 Optional.ofNullable(version.value().target()),
                 version.value().placement() != VersionRow.Placement.REMOTE,
-                intended, Optional.ofNullable(version.stays()).map(Instant::ofEpochMilli),
+                hasOpenIntent, Optional.ofNullable(version.exemptUntil()).map(Instant::ofEpochMilli),
                 version.value().tags(), Optional.ofNullable(version.touched()).map(Instant::ofEpochMilli),
                 version.value().lock().terms().until(),
                 version.isMarker()

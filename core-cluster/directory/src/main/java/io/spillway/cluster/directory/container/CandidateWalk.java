@@ -21,7 +21,7 @@ import io.spillway.policy.predicate.Pushdown;
  */
 public final class CandidateWalk implements RemoteCalls.Cursor {
     /** Scanning this many rows takes a few milliseconds. */
-    private static final int STEP = 10_000;
+    private static final int ROWS_PER_STEP = 10_000;
 
     private final CandidateCondition.Text condition;
     /** The key ranges that remain to be scanned. */
@@ -36,7 +36,7 @@ public final class CandidateWalk implements RemoteCalls.Cursor {
         Predicate candidates = Pushdown.of(filter.condition()).candidates();
         condition = CandidateCondition.of(candidates, filter.instant(), fileTimes);
         for (KeyRange range : KeyRange.of(candidates)) {
-            after.map(key -> range.behind(key.utf8())).orElse(Optional.of(range)).ifPresent(left::add);
+            after.map(key -> range.after(key.utf8())).orElse(Optional.of(range)).ifPresent(left::add);
         }
     }
 
@@ -53,13 +53,13 @@ public final class CandidateWalk implements RemoteCalls.Cursor {
             // each time.
             return List.of();
         }
-        Optional<byte[]> end = key(file, range, STEP - 1);
+        Optional<byte[]> end = key(file, range, ROWS_PER_STEP - 1);
         KeyRange step = end.map(range::upTo).orElse(range);
         List<Candidate> found = CandidatePage.matching(file, step, condition.sql(), condition.values(), limit);
         Optional<byte[]> reached = found.size() == limit
                 ? Optional.of(found.getLast().generation().key().utf8())
                 : end;
-        reached.flatMap(range::behind).ifPresent(left::addFirst);
+        reached.flatMap(range::after).ifPresent(left::addFirst);
         return found;
     }
 

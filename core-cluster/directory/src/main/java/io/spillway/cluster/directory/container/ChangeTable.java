@@ -39,31 +39,31 @@ import org.jspecify.annotations.Nullable;
 final class ChangeTable {
     private static final RowWrite INSERT = RowWrite.into("INSERT", "change", 14);
     /** No client makes these changes, so a newer version that never came from a lost site is still awaited. */
-    private static final Set<Change.Kind> UPKEEP = Set.of(Change.Kind.TIERED, Change.Kind.RELEASED,
+    private static final Set<Change.Kind> MAINTENANCE_KINDS = Set.of(Change.Kind.TIERED, Change.Kind.RELEASED,
             Change.Kind.RECALLED, Change.Kind.RESTORING, Change.Kind.RESTORED, Change.Kind.STORED);
 
     private static final byte[] NONE = {};
     /** Sorts after every key. */
-    private static final byte[] END = {(byte) 0xff};
+    private static final byte[] AFTER_ALL_KEYS = {(byte) 0xff};
     /** The slot kinds are: unversioned, the null version, and a version with a public ID. */
-    private static final int PLAIN = 0;
-    private static final int NULL = 1;
-    private static final int NAMED = 2;
-    private static final String FOLLOWER = "SELECT name, position, dropped, points, crc FROM follower ";
+    private static final int UNVERSIONED_SLOT = 0;
+    private static final int NULL_SLOT = 1;
+    private static final int NAMED_SLOT = 2;
+    private static final String SELECT_FOLLOWER = "SELECT name, position, dropped, points, crc FROM follower ";
     /** This value of the {@code dropped} column marks a frozen site replica instead of a log position. */
-    private static final int KEEPS = 2;
-    private static final String KEEPER = "copy of ";
+    private static final int FROZEN = 2;
+    private static final String FROZEN_PREFIX = "copy of ";
 
     private ChangeTable() {}
 
     /** Appends a change at the position that the header has just allocated. */
     static void append(Transaction tx, Change.Kind kind, @Nullable VersionRow row, Optional<VersionRow> former) {
-        if (row != null && !(UPKEEP.contains(kind) && tx.header().level.isAtLeast(FormatLevel.V25))) {
+        if (row != null && !(MAINTENANCE_KINDS.contains(kind) && tx.header().level.isAtLeast(FormatLevel.V25))) {
             // A client's write supersedes a version that is still awaited from the other site.
-            StreamRow.arrived(tx, row.key(), row.publicId());
+            ReplicationProgressRow.clearLate(tx, row.key(), row.publicId());
         }
-        insert(tx, kind, row == null ? NONE : row.utf8(), row == null ? NONE : row.raw(),
-                row == null ? PLAIN : slot(tx.header().versioning, row), former.map(VersionRow::raw).orElse(NONE),
+        insert(tx, kind, row == null ? NONE : row.keyBytes(), row == null ? NONE : row.rawId(),
+                row == null ? UNVERSIONED_SLOT : slot(tx.header().versioning, row), former.map(VersionRow::rawId).orElse(NONE),
                 row == null ? 0 : row.size(), row == null ? "" : row.value().etag());
     }
 
@@ -81,21 +81,21 @@ final class ChangeTable {
      *
      * @param unused a version ID that no version has
      */
-    static void miss(Transaction tx, ObjectKey key, VersionId unused) {
-        if (tx.header().followers > 0 && follower(tx.file(), Section.SINCE_CHOSEN).isPresent()) {
+    static void logMissedDelete(Transaction tx, ObjectKey key, VersionId unused) {
+        if (tx.header().followers > 0 && follower(tx.file(), Section.SINCE_FAILOVER_FOLLOWER).isPresent()) {
             tx.header().lastChange++;
-            insert(tx, Change.Kind.MISSED, key.utf8(), Ids.raw(unused), PLAIN, NONE, 0, "");
+            insert(tx, Change.Kind.MISSED, key.utf8(), Ids.raw(unused), UNVERSIONED_SLOT, NONE, 0, "");
         }
     }
 
     static Outcome noteRestore(Transaction tx, TieringCommand.NoteRestore command) {
-        VersionTable.narrow(tx.file(), command.key(), command.version())
-                .ifPresent(row -> tx.record(command.completed() ? Change.Kind.RESTORED : Change.Kind.RESTORING, row));
+        VersionTable.findRow(tx.file(), command.key(), command.version())
+                .ifPresent(row -> tx.recordChange(command.completed() ? Change.Kind.RESTORED : Change.Kind.RESTORING, row));
         return new Outcome.Done();
     }
 
     private static int slot(Versioning versioning, VersionRow row) {
-        return row.value().named() ? NAMED : versioning == Versioning.OFF ? PLAIN : NULL;
+        return row.value().named() ? NAMED_SLOT : versioning == Versioning.OFF ? UNVERSIONED_SLOT : NULL_SLOT;
     }
 
     static Feed<Change> read(Database file, String name, long after, int limit) {
@@ -106,11 +106,11 @@ final class ChangeTable {
         if (follower.get().dropped) {
             return new Feed.Dropped<>(follower.get().position);
         }
-        return new Feed.Changes<>(behind(file, Math.max(follower.get().position, after), limit));
+        return new Feed.Changes<>(listAfter(file, Math.max(follower.get().position, after), limit));
     }
 
     /** Returns the retained changes after a position. */
-    static List<Change> behind(Database file, long position, int limit) {
+    static List<Change> listAfter(Database file, long position, int limit) {
         Header header = Header.load(file);
         NavigableMap<Long, Epoch> epochs = epochs(file);
         return file.all("""
@@ -123,12 +123,12 @@ final class ChangeTable {
     static boolean isKeptFrom(Database file, long position) {
         // A function also follows at a secondary site, where replicated changes leave no rows.
         return followers(file).stream().anyMatch(follower -> !follower.dropped && follower.position <= position
-                && !follower.name.startsWith(Origin.FUNCTION));
+                && !follower.name.startsWith(Origin.FUNCTION_PREFIX));
     }
 
     /** Deletes the changes after a position, so that their positions can be reused. All followers are dropped. */
-    static void forgetBehind(Transaction tx, long position) {
-        dropAll(tx);
+    static void truncateAfter(Transaction tx, long position) {
+        dropAllFollowers(tx);
         tx.file().update("DELETE FROM change WHERE position>?", position);
     }
 
@@ -138,7 +138,7 @@ final class ChangeTable {
     }
 
     private static Change read(Row row, Header header, NavigableMap<Long, Epoch> epochs) throws SQLException {
-        row.begin();
+        row.startChecksum();
         long position = row.number(1);
         long time = row.number(2);
         String kind = row.text(3);
@@ -149,7 +149,7 @@ final class ChangeTable {
         long size = row.number(8);
         String etag = row.text(9);
         Origin origin = new Origin(row.text(10), Origin.Way.valueOf(row.text(11)), request(row.text(12), row.text(13)));
-        row.require("change", 14);
+        row.verifyChecksum("change", 14);
         Epoch epoch = epochs.floorEntry(position).getValue();
         return new Change(new Stamp(epoch.number(), position), epoch.site(), Instant.ofEpochMilli(time),
                 Change.Kind.valueOf(kind), origin, header.account, header.name,
@@ -164,9 +164,9 @@ final class ChangeTable {
     }
 
     private static Optional<VersionId> publicId(int slot, byte[] version) {
-        return slot == PLAIN
+        return slot == UNVERSIONED_SLOT
                 ? Optional.empty()
-                : Optional.of(slot == NULL ? VersionId.NULL : Ids.version(version));
+                : Optional.of(slot == NULL_SLOT ? VersionId.NULL : Ids.version(version));
     }
 
     /** Lists a page of the container's versions after a mark. */
@@ -174,12 +174,12 @@ final class ChangeTable {
         Header header = Header.load(file);
         NavigableMap<Long, Epoch> epochs = epochs(file);
         List<VersionRow> rows = after.isEmpty()
-                ? Listings.slots(file, NONE, END, limit)
-                : Listings.slots(file, after.get().key().utf8(), after.get().position(), END, limit);
+                ? Listings.slots(file, NONE, AFTER_ALL_KEYS, limit)
+                : Listings.slots(file, after.get().key().utf8(), after.get().position(), AFTER_ALL_KEYS, limit);
         return new Page(header.lastChange,
                 rows.stream()
                         .map(row -> new Held(
-                                new Slot(row.key(), publicId(slot(header.versioning, row), row.raw()), row.version(),
+                                new Slot(row.key(), publicId(slot(header.versioning, row), row.rawId()), row.version(),
                                         Optional.empty(), row.size(), row.value().etag()),
                                 new Stamp(epochs.floorEntry(row.value().stamp()).getValue().number(),
                                         row.value().stamp()),
@@ -191,14 +191,14 @@ final class ChangeTable {
     }
 
     /** Registers a follower. A dropped follower starts again, and one with a frozen replica is ignored. */
-    static void follow(Transaction tx, String name) {
+    static void addFollower(Transaction tx, String name) {
         Optional<Follower> known = follower(tx.file(), name);
-        if ((known.isEmpty() || known.get().dropped) && !keepsCopy(tx.file(), name)) {
+        if ((known.isEmpty() || known.get().dropped) && !hasFrozenReplica(tx.file(), name)) {
             store(tx, new Follower(name, tx.header().lastChange, false, known.isPresent() && known.get().points));
         }
     }
 
-    static void leave(Transaction tx, String name) {
+    static void removeFollower(Transaction tx, String name) {
         tx.file().update("DELETE FROM follower WHERE name=?", name);
         trim(tx);
     }
@@ -210,36 +210,36 @@ final class ChangeTable {
     }
 
     /** Marks a follower as referencing remote objects, which then stay until it has applied their deletion. */
-    static void point(Transaction tx, String name) {
+    static void markReferencing(Transaction tx, String name) {
         follower(tx.file(), name)
                 .ifPresent(known -> store(tx, new Follower(name, known.position, known.dropped, true)));
     }
 
-    static void carryOut(Transaction tx, CarryOut command) {
+    static void acknowledgePeer(Transaction tx, CarryOut command) {
         follower(tx.file(), command.follower()).filter(known -> !known.dropped).ifPresent(known -> {
             long position = Math.max(known.position, Math.min(command.position(), tx.header().lastChange));
             if (position != known.position || command.points() != known.points) {
                 store(tx, new Follower(known.name, position, false, command.points()));
             }
             if (command.points() && command.all()) {
-                CarriedTable.note(tx, command.position(), command.graces().remote());
+                PeerProgressTable.recordProgress(tx, command.position(), command.graces().remote());
             }
         });
     }
 
     /** Drops a follower unless it has passed this position. */
-    static void drop(Transaction tx, String name, long position) {
+    static void dropFollower(Transaction tx, String name, long position) {
         follower(tx.file(), name).filter(follower -> !follower.dropped && follower.position <= position)
                 .ifPresent(slow -> store(tx, new Follower(name, slow.position, true, slow.points)));
     }
 
     /** Drops all followers, because their positions are no longer valid. */
-    static void dropAll(Transaction tx) {
-        followers(tx.file()).forEach(follower -> drop(tx, follower.name, Long.MAX_VALUE));
+    static void dropAllFollowers(Transaction tx) {
+        followers(tx.file()).forEach(follower -> dropFollower(tx, follower.name, Long.MAX_VALUE));
     }
 
     /** Deletes the dropped followers, which cannot return to a closing container. */
-    static void forgetDropped(Transaction tx) {
+    static void deleteDroppedFollowers(Transaction tx) {
         tx.file().update("DELETE FROM follower WHERE dropped=1");
         trim(tx);
     }
@@ -258,11 +258,11 @@ final class ChangeTable {
         List<Follower> all = followers(tx.file());
         tx.header().followers = all.stream().filter(follower -> !follower.dropped).count();
         tx.header().dropped = all.size() - tx.header().followers;
-        tx.file().update("DELETE FROM change WHERE position<=?", slowest(tx.file(), tx.header()));
+        tx.file().update("DELETE FROM change WHERE position<=?", slowestPosition(tx.file(), tx.header()));
     }
 
     /** Returns the position of the slowest follower. */
-    static long slowest(Database file, Header header) {
+    static long slowestPosition(Database file, Header header) {
         return header.followers == 0
                 ? header.lastChange
                 : followers(file).stream().filter(follower -> !follower.dropped).mapToLong(Follower::position).min()
@@ -270,32 +270,32 @@ final class ChangeTable {
     }
 
     /** Returns whether any follower has unread changes, or has yet to learn that it was dropped. */
-    static boolean isUnread(Database file, Header header) {
-        return header.dropped > 0 || slowest(file, header) < header.lastChange;
+    static boolean hasUnreadChanges(Database file, Header header) {
+        return header.dropped > 0 || slowestPosition(file, header) < header.lastChange;
     }
 
-    static boolean isUnread(Database file, String name) {
+    static boolean hasUnreadChanges(Database file, String name) {
         return follower(file, name)
                 .filter(follower -> follower.dropped || follower.position < Header.load(file).lastChange).isPresent();
     }
 
     /** Returns whether a follower's replica is frozen, so that no change, such as a delete, may reach it. */
-    static boolean keepsCopy(Database file, String name) {
-        return file.one(FOLLOWER + "WHERE name=? AND dropped=" + KEEPS, ChangeTable::read, KEEPER + name).isPresent();
+    static boolean hasFrozenReplica(Database file, String name) {
+        return file.one(SELECT_FOLLOWER + "WHERE name=? AND dropped=" + FROZEN, ChangeTable::read, FROZEN_PREFIX + name).isPresent();
     }
 
-    static void keepCopy(Transaction tx, String name) {
-        tx.file().updateChecked("INSERT OR REPLACE INTO follower VALUES (?,?,?,?,?)", KEEPER + name,
-                tx.header().lastChange, KEEPS, 0);
+    static void freezeReplica(Transaction tx, String name) {
+        tx.file().updateChecked("INSERT OR REPLACE INTO follower VALUES (?,?,?,?,?)", FROZEN_PREFIX + name,
+                tx.header().lastChange, FROZEN, 0);
     }
 
-    static void endCopy(Transaction tx, String name) {
-        tx.file().update("DELETE FROM follower WHERE name=?", KEEPER + name);
+    static void unfreezeReplica(Transaction tx, String name) {
+        tx.file().update("DELETE FROM follower WHERE name=?", FROZEN_PREFIX + name);
     }
 
     /** Deletes all records of frozen replicas, because a restored node cannot know whether they still exist. */
-    static void endCopies(Database file) {
-        file.update("DELETE FROM follower WHERE dropped=" + KEEPS);
+    static void unfreezeAllReplicas(Database file) {
+        file.update("DELETE FROM follower WHERE dropped=" + FROZEN);
     }
 
     private static Optional<Follower> follower(Database file, String name) {
@@ -303,13 +303,13 @@ final class ChangeTable {
     }
 
     static List<Follower> followers(Database file) {
-        return file.all(FOLLOWER + "WHERE dropped<>" + KEEPS, ChangeTable::read);
+        return file.all(SELECT_FOLLOWER + "WHERE dropped<>" + FROZEN, ChangeTable::read);
     }
 
     private static Follower read(Row row) throws SQLException {
-        row.begin();
+        row.startChecksum();
         Follower follower = new Follower(row.text(1), row.number(2), row.number(3) == 1, row.number(4) == 1);
-        row.require("follower", 5);
+        row.verifyChecksum("follower", 5);
         return follower;
     }
 
@@ -356,9 +356,9 @@ final class ChangeTable {
 
     static List<Epoch> allEpochs(Database file) {
         return file.all("SELECT number, site, first, crc FROM epoch ORDER BY number", row -> {
-            row.begin();
+            row.startChecksum();
             Epoch epoch = new Epoch(row.number(1), new ClusterId(UUID.fromString(row.text(2))), row.number(3));
-            row.require("epoch", 4);
+            row.verifyChecksum("epoch", 4);
             return epoch;
         });
     }

@@ -13,7 +13,7 @@ import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
-import io.spillway.cluster.api.transition.Candidates.Changed;
+import io.spillway.cluster.api.transition.Candidates.IncrementalScan;
 import io.spillway.cluster.api.transition.Candidates.Review;
 import io.spillway.cluster.directory.command.RemoteCalls;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -35,7 +35,7 @@ import io.spillway.policy.predicate.Relation;
 public final class ChangedWalk implements RemoteCalls.Cursor {
     private static final byte[] BEFORE_ALL = {};
     /** Each span costs a statement, and SQLite limits the length of the condition that excludes scanned spans. */
-    private static final int MOST_SPANS = 32;
+    private static final int MAX_SPANS_PER_COLUMN = 32;
 
     private final CandidateCondition.Text condition;
     private Deque<Stretch> left = new ArrayDeque<>();
@@ -64,7 +64,7 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
             return column() + ", " + table() + ".key";
         }
 
-        String behind() {
+        String whereAfter() {
             return " WHERE " + column() + " IS NOT NULL AND (" + order() + ")>(?,?) AND ";
         }
     }
@@ -87,17 +87,17 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
     }
 
     /** @param fileTimes whether their index is complete; without it, a policy that asks for them sees every version */
-    public ChangedWalk(Changed changed, boolean fileTimes) {
+    public ChangedWalk(IncrementalScan changed, boolean fileTimes) {
         Predicate candidates = Pushdown.of(changed.condition()).candidates();
         condition = CandidateCondition.of(candidates, changed.instant(), fileTimes);
         Review since = changed.since();
-        long latest = latest(candidates, changed.instant());
+        long latest = latestMatchingCreation(candidates, changed.instant());
         List<Span> created = new ArrayList<>();
         List<Span> read = new ArrayList<>();
         List<Span> modified = new ArrayList<>();
         created.add(new Span(since.time().toEpochMilli(), Long.MAX_VALUE));
         for (Predicate.ElapsedIs timed : changed.timed()) {
-            Span slid = slid(since.instant(), changed.instant(), timed.duration());
+            Span slid = thresholdSpan(since.instant(), changed.instant(), timed.duration());
             created.add(slid);
             if (timed.fact() == ElapsedFact.IDLE) {
                 read.add(slid);
@@ -111,41 +111,41 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
         add(Time.CREATED, created.stream().filter(span -> span.from <= latest)
                 .map(span -> new Span(span.from, Math.min(span.to, latest))).toList(), found);
         add(Time.LAST_READ, read, found);
-        add(Time.STAYS, List.of(slid(since.instant(), changed.instant(), Duration.ZERO)), found);
+        add(Time.STAYS, List.of(thresholdSpan(since.instant(), changed.instant(), Duration.ZERO)), found);
         add(Time.TOUCHED, List.of(new Span(since.time().toEpochMilli(), Long.MAX_VALUE)), found);
         // Last, since the conditions of later stretches could not name its column.
         add(Time.FILE, modified, found);
     }
 
     /** Returns the range of timestamps that reached the given age between two instants, in either order. */
-    private static Span slid(Instant then, Instant now, Duration duration) {
+    private static Span thresholdSpan(Instant then, Instant now, Duration duration) {
         boolean forward = then.isBefore(now);
-        return new Span(CandidateCondition.millis(forward ? then : now, duration),
-                CandidateCondition.millis(forward ? now : then, duration));
+        return new Span(CandidateCondition.millisBefore(forward ? then : now, duration),
+                CandidateCondition.millisBefore(forward ? now : then, duration));
     }
 
     /** Returns the latest creation time at which an untouched version can match the condition. */
-    private static long latest(Predicate condition, Instant now) {
+    private static long latestMatchingCreation(Predicate condition, Instant now) {
         return switch (condition) {
             case Predicate.And(List<Predicate> parts) ->
-                parts.stream().mapToLong(part -> latest(part, now)).min().orElse(Long.MAX_VALUE);
+                parts.stream().mapToLong(part -> latestMatchingCreation(part, now)).min().orElse(Long.MAX_VALUE);
             case Predicate.Or(List<Predicate> parts) ->
-                parts.stream().mapToLong(part -> latest(part, now)).max().orElse(Long.MIN_VALUE);
+                parts.stream().mapToLong(part -> latestMatchingCreation(part, now)).max().orElse(Long.MIN_VALUE);
             case Predicate.Constant(boolean value) -> value ? Long.MAX_VALUE : Long.MIN_VALUE;
             case Predicate.ElapsedIs(ElapsedFact fact, _, _) when fact == ElapsedFact.FILE_AGE -> Long.MAX_VALUE;
             case Predicate.ElapsedIs(var _, Relation relation, Duration duration) when relation == Relation.GREATER
                     || relation == Relation.GREATER_OR_EQUAL || relation == Relation.EQUAL ->
-                CandidateCondition.millis(now, duration);
+                CandidateCondition.millisBefore(now, duration);
             case Predicate.Not _,Predicate.Leaf _ -> Long.MAX_VALUE;
         };
     }
 
     private void add(Time time, List<Span> spans, StringBuilder found) {
-        List<Span> joined = joined(spans.stream().sorted(Comparator.comparingLong(Span::from)).toList(), 1);
+        List<Span> joined = mergeSpans(spans.stream().sorted(Comparator.comparingLong(Span::from)).toList(), 1);
         // A policy may name thousands of ages. Scanning the gaps between nearby spans is cheaper than a statement for
         // each.
-        for (long apart = 2; joined.size() > MOST_SPANS; apart *= 2) {
-            joined = joined(joined, apart);
+        for (long maxGap = 2; joined.size() > MAX_SPANS_PER_COLUMN; maxGap *= 2) {
+            joined = mergeSpans(joined, maxGap);
         }
         String before = found.toString();
         for (Span span : joined) {
@@ -157,10 +157,10 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
     /**
      * Merges overlapping spans, so that no version is found twice, and spans at most {@code maxGap} milliseconds apart.
      */
-    private static List<Span> joined(List<Span> sorted, long apart) {
+    private static List<Span> mergeSpans(List<Span> sorted, long maxGap) {
         List<Span> joined = new ArrayList<>();
         for (Span span : sorted) {
-            if (!joined.isEmpty() && (span.from <= joined.getLast().to || span.from - joined.getLast().to <= apart)) {
+            if (!joined.isEmpty() && (span.from <= joined.getLast().to || span.from - joined.getLast().to <= maxGap)) {
                 Span former = joined.removeLast();
                 joined.add(new Span(former.from, Math.max(former.to, span.to)));
             } else {
@@ -175,30 +175,30 @@ public final class ChangedWalk implements RemoteCalls.Cursor {
     }
 
     /** Scans up to {@code limit} index entries, and returns the versions that may match. */
-    List<Candidate> step(Database file, int most) {
+    List<Candidate> step(Database file, int limit) {
         // Skip empty spans: most are empty, and the long statement below is prepared each time.
-        while (!left.isEmpty() && behind(file, left.getFirst(), 0).isEmpty()) {
+        while (!left.isEmpty() && remainderAfter(file, left.getFirst(), 0).isEmpty()) {
             left.removeFirst();
         }
         if (left.isEmpty()) {
             return List.of();
         }
         Stretch stretch = left.removeFirst();
-        Optional<Stretch> rest = behind(file, stretch, most - 1);
+        Optional<Stretch> rest = remainderAfter(file, stretch, limit - 1);
         rest.ifPresent(left::addFirst);
         List<Object> values = new ArrayList<>(List.of(stretch.span.from, stretch.after,
                 rest.map(next -> next.span.from).orElse(stretch.span.to),
-                rest.map(Stretch::after).orElse(KeyRange.BEHIND_ALL)));
+                rest.map(Stretch::after).orElse(KeyRange.AFTER_ALL_KEYS)));
         values.addAll(condition.values());
         Time time = stretch.time;
-        return CandidatePage.select(file, time.from(), time.behind() + "(" + time.order() + ")<=(?,?) AND +("
+        return CandidatePage.select(file, time.from(), time.whereAfter() + "(" + time.order() + ")<=(?,?) AND +("
                 + condition.sql() + ") AND NOT (" + stretch.found + ") ORDER BY " + time.order(), values);
     }
 
     /** Returns the rest of a span after {@code skipped + 1} entries, or empty if it has fewer. */
-    private static Optional<Stretch> behind(Database file, Stretch stretch, int skipped) {
+    private static Optional<Stretch> remainderAfter(Database file, Stretch stretch, int skipped) {
         Time time = stretch.time;
-        return file.one("SELECT " + time.order() + " " + time.from() + time.behind() + time.column() + "<=? ORDER BY "
+        return file.one("SELECT " + time.order() + " " + time.from() + time.whereAfter() + time.column() + "<=? ORDER BY "
                 + time.order() + " LIMIT 1 OFFSET ?",
                 row -> new Stretch(stretch.time, new Span(row.number(1), stretch.span.to), row.bytes(2), stretch.found),
                 stretch.span.from, stretch.after, stretch.span.to, skipped);

@@ -17,7 +17,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 
 /** Points a restored bucket's metachunks to the files that repair, balancing or a conversion have written since its backup. */
 public final class ChunkRelink {
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
 
     private ChunkRelink() {}
 
@@ -42,8 +42,8 @@ public final class ChunkRelink {
             Transaction tx = new Transaction(file, header, header.time);
             Map<ChunkId, Long> garbage = garbage(file);
             Copies first = null;
-            for (List<Copies> page = MetachunkTable.copies(file, "", -1, PAGE); !page.isEmpty(); page = MetachunkTable
-                    .copies(file, page.getLast().owner(), page.getLast().index(), PAGE)) {
+            for (List<Copies> page = MetachunkTable.listReplicas(file, "", -1, PAGE_SIZE); !page.isEmpty(); page = MetachunkTable
+                    .listReplicas(file, page.getLast().owner(), page.getLast().index(), PAGE_SIZE)) {
                 for (Copies row : page) {
                     if (first == null || !first.owner().equals(row.owner()) || !first.write().equals(row.write())) {
                         first = row;
@@ -53,7 +53,7 @@ public final class ChunkRelink {
                         MetachunkTable.relink(tx, row, now);
                         now.stream().filter(ChunkReplica::isMade)
                                 .flatMap(found -> Stream.ofNullable(garbage.get(found.chunk())))
-                                .forEach(note -> GarbageTable.forget(tx, note));
+                                .forEach(note -> GarbageTable.deleteNote(tx, note));
                     }
                 }
             }
@@ -65,8 +65,8 @@ public final class ChunkRelink {
     /** A repair notes its new files as garbage until it commits, and the backup may have come between. */
     private static Map<ChunkId, Long> garbage(Database file) {
         Map<ChunkId, Long> notes = new HashMap<>();
-        for (List<GarbageNote> page = GarbageTable.all(file, 0, PAGE); !page.isEmpty(); page = GarbageTable.all(file,
-                page.getLast().id(), PAGE)) {
+        for (List<GarbageNote> page = GarbageTable.listAfter(file, 0, PAGE_SIZE); !page.isEmpty(); page = GarbageTable.listAfter(file,
+                page.getLast().id(), PAGE_SIZE)) {
             for (GarbageNote note : page) {
                 if (note instanceof GarbageNote.LocalChunks chunks) {
                     chunks.replicas().forEach(replica -> notes.put(replica.chunk(), note.id()));

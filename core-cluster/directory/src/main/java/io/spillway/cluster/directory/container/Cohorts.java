@@ -30,64 +30,64 @@ final class Cohorts {
     private static final String SELECT = "SELECT id, course, intents, bytes, crc FROM cohort ";
 
     private final Database file;
-    private final Map<Long, Cohort> met = new HashMap<>();
+    private final Map<Long, Cohort> loaded = new HashMap<>();
     private final NavigableMap<Long, Cohort> changed = new TreeMap<>();
-    private @Nullable Cohort joined;
+    private @Nullable Cohort lastJoined;
 
     Cohorts(Database file) {
         this.file = file;
     }
 
-    static List<Cohort> behind(Database file, long number, int limit) {
+    static List<Cohort> listAfter(Database file, long number, int limit) {
         return file.all(SELECT + "WHERE id>? ORDER BY id LIMIT ?", Cohorts::read, number, limit);
     }
 
     /** Returns cohorts of open intents, or all cohorts in a file that is not at level 26 yet. */
-    static List<Cohort> open(Database file, long after, int limit) {
+    static List<Cohort> listOpen(Database file, long after, int limit) {
         return file.hasTable("open_cohort")
                 ? file.all(
                         SELECT + "WHERE id IN (SELECT id FROM open_cohort WHERE id>? ORDER BY id LIMIT ?) ORDER BY id",
                         Cohorts::read, after, limit)
-                : behind(file, after, limit);
+                : listAfter(file, after, limit);
     }
 
     private static Cohort read(Row row) throws SQLException {
-        row.begin();
+        row.startChecksum();
         long number = row.number(1);
         byte[] course = row.bytes(2);
         long intents = row.number(3);
         long bytes = row.number(4);
-        row.require("cohort", 5);
-        return new Cohort(number, IntentCodec.course(course), intents, bytes);
+        row.verifyChecksum("cohort", 5);
+        return new Cohort(number, IntentCodec.decodeCourse(course), intents, bytes);
     }
 
     Cohort get(long number) {
-        return met.computeIfAbsent(number, _ -> file.one(SELECT + "WHERE id=?", Cohorts::read, number).orElseThrow(
+        return loaded.computeIfAbsent(number, _ -> file.one(SELECT + "WHERE id=?", Cohorts::read, number).orElseThrow(
                 () -> new DamagedRowException(file.file() + " is damaged: cohort " + number + " is missing")));
     }
 
     /** Adds an intent to the newest cohort if it matches, or else to a new one. Returns the cohort's number. */
-    long join(Intent intent) {
+    long addIntent(Intent intent) {
         Course course = Course.of(intent);
-        if (joined == null || !joined.course().equals(course)) {
-            joined = file.one(SELECT + "WHERE id=(SELECT max(id) FROM cohort) AND course=?", Cohorts::read,
-                    IntentCodec.encode(course)).orElseGet(() -> new Cohort(next(), course, 0, 0));
-            met.putIfAbsent(joined.number(), joined);
+        if (lastJoined == null || !lastJoined.course().equals(course)) {
+            lastJoined = file.one(SELECT + "WHERE id=(SELECT max(id) FROM cohort) AND course=?", Cohorts::read,
+                    IntentCodec.encode(course)).orElseGet(() -> new Cohort(nextNumber(), course, 0, 0));
+            loaded.putIfAbsent(lastJoined.number(), lastJoined);
         }
-        count(joined.number(), 1, intent);
-        return joined.number();
+        adjustCounts(lastJoined.number(), 1, intent);
+        return lastJoined.number();
     }
 
-    private long next() {
+    private long nextNumber() {
         long stored = file.one("SELECT coalesce(max(id), 0) FROM cohort", row -> row.number(1)).orElseThrow();
         return Math.max(stored, changed.isEmpty() ? 0 : changed.lastKey()) + 1;
     }
 
-    void leave(long number, Intent intent) {
-        count(number, -1, intent);
+    void removeIntent(long number, Intent intent) {
+        adjustCounts(number, -1, intent);
     }
 
-    private void count(long number, int intents, Intent intent) {
+    private void adjustCounts(long number, int intents, Intent intent) {
         Cohort was = Objects.requireNonNullElseGet(changed.get(number), () -> get(number));
         changed.put(number, new Cohort(number, was.course(), was.intents() + intents,
                 was.bytes() + intents * intent.generation().length()));

@@ -35,10 +35,10 @@ final class ContainerApplier {
             throw new DamagedFileException("this node has an earlier file of bucket " + tx.header().ref);
         }
         if (tx.header().state == Header.State.DROPPED
-                || (tx.header().state == Header.State.CLOSED && isWrite(command) && !isOfDeletedHistory(command))) {
+                || (tx.header().state == Header.State.CLOSED && isWrite(command) && !appliesToDeletedBucket(command))) {
             return new Outcome.Refused(new Refusal.NoSuchContainer());
         }
-        if (tx.header().state == Header.State.FOLLOWING && isOfWriter(command)) {
+        if (tx.header().state == Header.State.FOLLOWING && isPrimaryOnly(command)) {
             return switch (command) {
                 // A secondary site restores objects, but raises no events.
                 case TieringCommand.NoteRestore _ -> new Outcome.Done();
@@ -46,7 +46,7 @@ final class ContainerApplier {
                 case TieringCommand.PlanIntents _ -> new Outcome.Taken(List.of(), tx.instant());
                 case TieringCommand.ExpireVersions _ -> new Outcome.Expired(0, 0);
                 case TieringCommand.ChangeStoragePolicy _,TieringCommand.RetainVersions _ -> new Outcome.Moved(0);
-                case ContainerCommand _ -> new Outcome.Refused(ChangeTable.keepsCopy(tx.file(), Section.SITE)
+                case ContainerCommand _ -> new Outcome.Refused(ChangeTable.hasFrozenReplica(tx.file(), Section.SITE)
                         ? new Refusal.KeepsCopy()
                         : new Refusal.Following());
             };
@@ -65,7 +65,7 @@ final class ContainerApplier {
             case HistoryCommand.SeedProtection _ -> UnprotectedTable.seed(tx);
             case HistoryCommand.MarkUnprotected mark -> UnprotectedTable.mark(tx, mark);
             case HistoryCommand.PublishRecoveryPoint publish -> ProtectionRow.publish(tx, publish);
-            case HistoryCommand.NoteReleased(_, long batch) -> HistoryBatches.released(tx, batch);
+            case HistoryCommand.NoteReleased(_, long batch) -> HistoryBatches.markReleased(tx, batch);
             case HistoryCommand.DropCopies drop -> UnprotectedTable.dropCopies(tx, drop);
             case FileCommand.Handoff _ -> throw new IllegalStateException("HandoffState applies this command");
             case FileCommand.CloseFile close -> close(tx, close);
@@ -80,8 +80,8 @@ final class ContainerApplier {
             case ObjectCommand.EncryptObject encrypt -> ObjectCommands.encrypt(tx, encrypt);
             case ObjectCommand.ImportMarker marker -> ObjectCommands.importMarker(tx, marker);
             case FileCommand.SetDocument document -> SettingTable.store(tx, document);
-            case UpkeepCommand.IndexFileTimes _ -> FileTimeTable.fill(tx);
-            case UpkeepCommand.IndexChunks _ -> HeldTable.fill(tx);
+            case UpkeepCommand.IndexFileTimes _ -> FileTimeTable.backfill(tx);
+            case UpkeepCommand.IndexChunks _ -> ReverseDirectoryTable.backfill(tx);
             case UpkeepCommand.FillTotals _ -> TotalTables.fill(tx);
             case ObjectCommand.AbandonWrite abandon -> WriteTable.abandon(tx, abandon);
             case ObjectCommand.DeleteObject delete -> ObjectCommands.delete(tx, delete);
@@ -90,7 +90,7 @@ final class ContainerApplier {
             case ObjectCommand.RenameObjects rename -> Renames.apply(tx, rename);
             case ObjectCommand.MoveObject move -> Renames.move(tx, move);
             case ObjectCommand.UpdateAttributes update -> ObjectCommands.updateAttributes(tx, update);
-            case ObjectCommand.TagObject tag -> ObjectCommands.tag(tx, tag);
+            case ObjectCommand.TagObject tag -> ObjectCommands.replaceTags(tx, tag);
             case FileCommand.TagContainer(_, Tags tags) -> TagTable.store(tx, tags);
             case FileCommand.SetVersioning(_, Versioning versioning) -> VersionLock.setVersioning(tx, versioning);
             case ObjectCommand.LockObject lock -> VersionLock.change(tx, lock);
@@ -104,29 +104,29 @@ final class ContainerApplier {
             case ObjectCommand.AbortUpload abort -> UploadCommands.abort(tx, abort);
             case TieringCommand.NoteReads reads -> VersionTable.noteReads(tx, reads);
             case TieringCommand.NoteRestore restore -> ChangeTable.noteRestore(tx, restore);
-            case TieringCommand.CountReads reads -> ReadTable.count(tx, reads);
+            case TieringCommand.CountReads reads -> ReadTable.countReads(tx, reads);
             case TieringCommand.RetainVersions retain -> VersionLock.retain(tx, retain);
-            case TieringCommand.Stay stay -> tx.inBatch(() -> VersionTable.stay(tx, stay));
+            case TieringCommand.Stay stay -> tx.inBatch(() -> VersionTable.exemptFromRules(tx, stay));
             case TieringCommand.ChangeStoragePolicy change -> VersionTable.changeStoragePolicy(tx, change);
             case TieringCommand.NoteReview(_, Review review) -> ReviewTable.store(tx, review);
             case StreamCommand.Follow(_, String follower) -> {
-                ChangeTable.follow(tx, follower);
+                ChangeTable.addFollower(tx, follower);
                 yield new Outcome.Done();
             }
             case StreamCommand.StopFollowing(_, String follower) -> {
-                ChangeTable.leave(tx, follower);
+                ChangeTable.removeFollower(tx, follower);
                 yield new Outcome.Done();
             }
             case StreamCommand.KeepCopy(_, String follower) -> {
-                ChangeTable.keepCopy(tx, follower);
+                ChangeTable.freezeReplica(tx, follower);
                 yield new Outcome.Done();
             }
             case StreamCommand.EndCopy(_, String follower) -> {
-                ChangeTable.endCopy(tx, follower);
+                ChangeTable.unfreezeReplica(tx, follower);
                 yield new Outcome.Done();
             }
             case StreamCommand.DropFollower(_, String follower, long position) -> {
-                ChangeTable.drop(tx, follower, position);
+                ChangeTable.dropFollower(tx, follower, position);
                 yield new Outcome.Done();
             }
             case StreamCommand.AcknowledgeChanges(_, String follower, long position) -> {
@@ -134,11 +134,11 @@ final class ContainerApplier {
                 yield new Outcome.Done();
             }
             case StreamCommand.CarryOut carried -> {
-                ChangeTable.carryOut(tx, carried);
+                ChangeTable.acknowledgePeer(tx, carried);
                 yield new Outcome.Done();
             }
             case UpkeepCommand.CorrectUsage(_, Usage missing) -> {
-                tx.header().correct(missing);
+                tx.header().correctUsage(missing);
                 yield new Outcome.Done();
             }
             case UpkeepCommand.NoteCount(_, long position, var uploads, var read) -> {
@@ -151,19 +151,19 @@ final class ContainerApplier {
                 yield new Outcome.Done();
             }
             case UpkeepCommand.SettleGarbage settle -> tx.inBatch(() -> GarbageTable.settle(tx, settle));
-            case UpkeepCommand.ExpectCopies expect -> new Outcome.Drawn(GarbageTable.expect(tx, expect));
-            case UpkeepCommand.TakeCopies take -> MetachunkTable.takeCopies(tx, take);
+            case UpkeepCommand.ExpectCopies expect -> new Outcome.Drawn(GarbageTable.noteUncommitted(tx, expect));
+            case UpkeepCommand.TakeCopies take -> MetachunkTable.replaceReplicas(tx, take);
             case UpkeepCommand.DeferGarbage defer -> GarbageTable.defer(tx, defer);
-            case TieringCommand.GiveUpShares shares -> GarbageTable.giveUpShares(tx, shares);
-            case TieringCommand.NoteProofs proofs -> ProofTable.note(tx, proofs);
+            case TieringCommand.GiveUpShares shares -> GarbageTable.releasePackShares(tx, shares);
+            case TieringCommand.NoteProofs proofs -> VerificationTable.recordResults(tx, proofs);
             case TieringCommand.ExpireVersions expire -> ExpiredTable.expire(tx, expire);
-            case TieringCommand.BringBack back -> ExpiredTable.bringBack(tx, back);
-            case TieringCommand.RemoveExpired remove -> ExpiredTable.remove(tx, remove);
-            case StreamCommand.DropLeftBehind drop -> ExpiredTable.dropLeftBehind(tx, drop);
+            case TieringCommand.BringBack back -> ExpiredTable.restore(tx, back);
+            case TieringCommand.RemoveExpired remove -> ExpiredTable.purgeBatch(tx, remove);
+            case StreamCommand.DropLeftBehind drop -> ExpiredTable.deleteDivergent(tx, drop);
             case TieringCommand.DropExpired drop -> ExpiredTable.drop(tx, drop);
-            case TieringCommand.AllowExpiry allow -> ExpiryBrake.allow(tx, allow);
+            case TieringCommand.AllowExpiry allow -> ExpiryBrake.release(tx, allow);
             case TieringCommand.PlanIntents plan -> tx.inBatch(() -> IntentCommands.plan(tx, plan));
-            case TieringCommand.ExpectPack expect -> new Outcome.Drawn(GarbageTable.expect(tx, expect));
+            case TieringCommand.ExpectPack expect -> new Outcome.Drawn(GarbageTable.noteUncommitted(tx, expect));
             case TieringCommand.CommitPack commit -> tx.inBatch(() -> IntentCommands.commit(tx, commit));
             case TieringCommand.Repack repack -> IntentCommands.repack(tx, repack);
             case TieringCommand.MoveCopy copy -> IntentCommands.moveCopy(tx, copy);
@@ -175,17 +175,17 @@ final class ContainerApplier {
             case FileCommand.ResumeFile _ -> new Outcome.Done();
             // The group applies it, without the file.
             case FileCommand.AbandonFile _ -> new Outcome.Refused(new Refusal.ConditionFailed());
-            case StreamCommand.TakeSection take -> StreamCommands.take(tx, take);
-            case StreamCommand.TakeLate late -> StreamCommands.takeLate(tx, late);
-            case StreamCommand.StopWriting stop -> StreamCommands.stopWriting(tx, stop);
+            case StreamCommand.TakeSection take -> ReplicationCommands.applyReplicated(tx, take);
+            case StreamCommand.TakeLate late -> ReplicationCommands.applyLateVersion(tx, late);
+            case StreamCommand.StopWriting stop -> ReplicationCommands.demote(tx, stop);
             case StreamCommand.ApplyDivergent apply -> DivergentReplay.apply(tx, apply);
             case StreamCommand.SettleDivergent settle -> DivergentTable.settle(tx, settle);
             case UpkeepCommand.TrimOperations _ -> OperationTable.trim(tx);
-            case StreamCommand.GoBack back -> StreamCommands.goBack(tx, back);
-            case StreamCommand.StartWriting start -> StreamCommands.startWriting(tx, start);
+            case StreamCommand.GoBack back -> ReplicationCommands.rewind(tx, back);
+            case StreamCommand.StartWriting start -> ReplicationCommands.promote(tx, start);
             case FileCommand.LimitContainer(_, Optional<Long> objects, Optional<Long> bytes) -> {
-                tx.header().mostObjects = objects.orElse(null);
-                tx.header().mostBytes = bytes.orElse(null);
+                tx.header().maxObjects = objects.orElse(null);
+                tx.header().maxBytes = bytes.orElse(null);
                 tx.recordSettings();
                 yield new Outcome.Done();
             }
@@ -193,7 +193,7 @@ final class ContainerApplier {
     }
 
     /** A deleted bucket keeps its history, and that still takes these commands. */
-    private static boolean isOfDeletedHistory(ContainerCommand command) {
+    private static boolean appliesToDeletedBucket(ContainerCommand command) {
         return command instanceof HistoryCommand.CorrectHistoryTimes || command instanceof HistoryCommand.SettleWave;
     }
 
@@ -217,7 +217,7 @@ final class ContainerApplier {
     }
 
     /** Returns whether only the primary site accepts the command. Data maintenance also runs at a standby. */
-    private static boolean isOfWriter(ContainerCommand command) {
+    private static boolean isPrimaryOnly(ContainerCommand command) {
         return isWrite(command) && !(command instanceof StreamCommand.TakeSection
                 || command instanceof StreamCommand.GoBack || command instanceof StreamCommand.StartWriting
                 || command instanceof StreamCommand.StopWriting
@@ -229,17 +229,17 @@ final class ContainerApplier {
     }
 
     private static Outcome close(Transaction tx, FileCommand.CloseFile command) {
-        if (tx.header().objects > 0 || tx.header().openUploads > 0 || ExpiryBrake.countLeftBehind(tx.file()) > 0) {
+        if (tx.header().objects > 0 || tx.header().openUploads > 0 || ExpiryBrake.countDivergent(tx.file()) > 0) {
             return new Outcome.Refused(new Refusal.ContainerNotEmpty());
         }
         WriteTable.abandonOpen(tx);
-        Backups.leave(tx, command.graces().map(graces -> tx.after(graces.remote())).orElse(tx.now()));
+        Backups.scheduleDeletion(tx, command.graces().map(graces -> tx.timeAfter(graces.remote())).orElse(tx.now()));
         if (tx.header().state == Header.State.FOLLOWING) {
             // The other site has removed the container first, and points to nothing of it.
-            ChangeTable.leave(tx, Section.SITE);
+            ChangeTable.removeFollower(tx, Section.SITE);
         }
-        ChangeTable.forgetDropped(tx);
-        ExpiredTable.endAll(tx);
+        ChangeTable.deleteDroppedFollowers(tx);
+        ExpiredTable.makeAllDue(tx);
         tx.header().state = Header.State.CLOSED;
         return new Outcome.Done();
     }
@@ -247,7 +247,7 @@ final class ContainerApplier {
     private static Outcome reopen(Transaction tx, HistoryCommand.ReopenFile command) {
         Header header = tx.header();
         if (header.state == Header.State.CLOSED) {
-            Backups.stay(tx);
+            Backups.cancelDeletion(tx);
             // The target's list of buckets may say that this one is deleted.
             ProtectionRow.withdrawPoint(tx);
             header.state = command.following() ? Header.State.FOLLOWING : Header.State.OPEN;
@@ -262,7 +262,7 @@ final class ContainerApplier {
     private static Outcome drop(Transaction tx) {
         Header header = tx.header();
         if (header.state != Header.State.CLOSED || header.garbageNotes > 0 || header.openIntents > 0
-                || ChangeTable.isUnread(tx.file(), header)) {
+                || ChangeTable.hasUnreadChanges(tx.file(), header)) {
             return new Outcome.Refused(new Refusal.ContainerNotEmpty());
         }
         header.state = Header.State.DROPPED;
@@ -270,14 +270,14 @@ final class ContainerApplier {
     }
 
     /** Trims the journal and history every second, and old write and upload records every hour, of log time. */
-    static void forgetOld(Transaction tx, long before) {
+    static void pruneOldRows(Transaction tx, long before) {
         if (tx.now() / SECOND != before / SECOND) {
             BackupJournal.trim(tx);
             long _ = HistoryLog.trim(tx);
         }
         if (tx.now() / HOUR != before / HOUR) {
-            WriteTable.forgetOld(tx);
-            UploadCommands.forgetOld(tx);
+            WriteTable.pruneAbandoned(tx);
+            UploadCommands.pruneCompleted(tx);
         }
     }
 }

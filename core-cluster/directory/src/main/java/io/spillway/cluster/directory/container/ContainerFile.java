@@ -59,7 +59,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
     private volatile boolean inUse;
     private volatile HandoffState handoff;
     /** The cached lifecycle deadlines; empty without a lifecycle configuration. */
-    private volatile Optional<KnownDeadlines> deadlines;
+    private volatile Optional<DeadlineCache> deadlines;
 
     /** Replaced after each commit that changes a document, so a reader of the older state fills only the older cache. */
     private volatile AtomicReference<@Nullable SoftReference<Map<String, String>>> documents = new AtomicReference<>();
@@ -71,13 +71,13 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         this.followed = header.followers > 0;
         this.inUse = header.isInUse();
         this.handoff = file.write(database -> HandoffState.load(database, header));
-        this.deadlines = lifecycle ? Optional.of(new KnownDeadlines()) : Optional.empty();
+        this.deadlines = lifecycle ? Optional.of(new DeadlineCache()) : Optional.empty();
     }
 
     /**
      * Loads deadlines lazily and holds them softly, because a thousand rules take half a MiB and many files are open.
      */
-    private static final class KnownDeadlines {
+    private static final class DeadlineCache {
         private static final Deadlines NONE = new Deadlines(new Lifecycle(List.of()));
 
         private volatile @Nullable SoftReference<Deadlines> known;
@@ -154,7 +154,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         Header header = this.header == null ? Header.load(database) : this.header;
         if (header.applied.index() >= position.index()) {
             return new Applied(
-                    operations.stream().map(operation -> OperationTable.remembered(database, operation)).toList(),
+                    operations.stream().map(operation -> OperationTable.storedOutcome(database, operation)).toList(),
                     work(database, header, deadlines.isPresent()), header.usageNow());
         }
         this.header = null;
@@ -174,7 +174,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                 if (operation.command() instanceof FileCommand.Handoff step) {
                     outcomes.add(CommandCodec.encode(moving.apply(database, header, step)));
                     moving = HandoffState.load(database, header);
-                } else if (moving.serves()) {
+                } else if (moving.isServing()) {
                     header.time = Math.max(header.time, operation.time().toEpochMilli());
                     outcomes.add(apply(database, header, operation, withoutSavepoint));
                 } else {
@@ -182,12 +182,12 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                     outcomes.add(CommandCodec.encode(new Outcome.Refused(new Refusal.Moved())));
                 }
             }
-            OperationTable.forgetOld(database, header.level, header.time, operations.size());
+            OperationTable.pruneExpired(database, header.level, header.time, operations.size());
             // A clock that is ahead must not end the history early.
             long passed = header.level.isAtLeast(FormatLevel.V26) && !operations.isEmpty()
-                    ? operations.getLast().passed().toEpochMilli()
+                    ? operations.getLast().safeTime().toEpochMilli()
                     : header.time;
-            ContainerApplier.forgetOld(
+            ContainerApplier.pruneOldRows(
                     new Transaction(database, header, header.time, passed, header.time, Origin.APPLIANCE), before);
             header.applied = position;
             header.store(database);
@@ -198,14 +198,14 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
             documents = new AtomicReference<>();
         }
         if (header.newLifecycle) {
-            deadlines = done.work().lifecycle() ? Optional.of(new KnownDeadlines()) : Optional.empty();
+            deadlines = done.work().lifecycle() ? Optional.of(new DeadlineCache()) : Optional.empty();
         }
         this.header = header;
         versioning = header.versioning;
         locking = Optional.ofNullable(header.locking);
         followed = header.followers > 0;
         inUse = header.isInUse();
-        file.committed(position.index());
+        file.markCommitted(position.index());
         for (Operation operation : operations) {
             if (operation.command() instanceof FileCommand.Handoff) {
                 handoff = HandoffState.load(database, header);
@@ -220,7 +220,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
         ContainerCommand command = (ContainerCommand) operation.command();
         Supplier<Outcome> work = () -> {
             Outcome applied = ContainerApplier.apply(new Transaction(database, header, header.time,
-                    operation.passed().toEpochMilli(), operation.clock().toEpochMilli(),
+                    operation.safeTime().toEpochMilli(), operation.clock().toEpochMilli(),
                     operation.origin().orElse(Origin.APPLIANCE)), command);
             header.noteUploads(counts);
             // Quotas never block deletes (although markers count), usage corrections, or changes that the primary has
@@ -232,8 +232,8 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                             : header.overQuota(counts).<Outcome>map(Outcome.Refused::new).orElse(applied);
         };
         return withoutSavepoint.test(command)
-                ? OperationTable.answerWithoutSavepoint(database, operation, header.time, work)
-                : OperationTable.answer(database, operation, header.time, work, () -> header.restore(counts));
+                ? OperationTable.applyOnceWithoutSavepoint(database, operation, header.time, work)
+                : OperationTable.applyOnce(database, operation, header.time, work, () -> header.restore(counts));
     }
 
     static ContainerWork work(Database database, Header header, boolean lifecycle) {
@@ -246,17 +246,17 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                 : GarbageTable.oldestDue(database).map(OptionalLong::of).orElse(OptionalLong.empty());
         return new ContainerWork(header.openIntents, header.garbageNotes, oldest, header.openUploads, header.partBytes,
                 header.isInUse() && header.counted < header.lastChange,
-                ChangeTable.isUnread(database, header), lifecycle, !header.isInUse(),
+                ChangeTable.hasUnreadChanges(database, header), lifecycle, !header.isInUse(),
                 header.state == Header.State.DROPPED);
     }
 
     /**
      * Writes and syncs a consistent snapshot to a new file, without blocking writers or readers.
      *
-     * @param most the maximum size; exceeding it fails like a full disk
+     * @param maxBytes the maximum size; exceeding it fails like a full disk
      */
-    public void copyTo(Path copy, long most, InlineObjects inline) {
-        ContainerCopy.write(file, copy, most, inline);
+    public void copyTo(Path copy, long maxBytes, InlineObjects inline) {
+        ContainerSnapshot.write(file, copy, maxBytes, inline);
     }
 
     /** The last change that a closed file holds. */

@@ -42,29 +42,29 @@ public final class ContainerFiles implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(ContainerFiles.class);
     /** Files are spread over 256 folders by the first two digits of the reference. */
-    private static final int SPREAD = 2;
+    private static final int FOLDER_PREFIX_LENGTH = 2;
     /** The flusher keeps this share of the bound free, so that opening seldom waits for closing. */
-    private static final int FREE_SHARE = 8;
+    private static final int FREE_FRACTION_DIVISOR = 8;
     /** One request or walk uses a file many times, which alone would saturate the frequency counters. */
-    private static final int USES_OF_A_VISIT = 64;
+    private static final int MIN_USES_FOR_HOT = 64;
 
     private final Path folder;
-    private final int most;
-    private final ConcurrentHashMap<ContainerRef, Open> open = new ConcurrentHashMap<>();
+    private final int maxOpenFiles;
+    private final ConcurrentHashMap<ContainerRef, OpenFile> open = new ConcurrentHashMap<>();
     /** Bounded by the number of containers that the group has. */
     private final Map<ContainerRef, String> damaged = new ConcurrentHashMap<>();
     /** The damage to report in alarms, with at most one entry per container. */
-    private final Map<ContainerRef, Damage> met = new ConcurrentHashMap<>();
+    private final Map<ContainerRef, Damage> damageReports = new ConcurrentHashMap<>();
     private final AtomicLong uses = new AtomicLong();
     /** The files that are used most often, by Caffeine's W-TinyLFU. They are closed last, so a walk over all buckets spares them. */
     private final Cache<ContainerRef, Boolean> busy;
     private volatile boolean closed;
     private final InstantSource clock;
 
-    public ContainerFiles(Path folder, int most, InstantSource clock) {
+    public ContainerFiles(Path folder, int maxOpenFiles, InstantSource clock) {
         this.folder = folder;
-        this.most = most;
-        this.busy = Caffeine.newBuilder().maximumSize(most - 2L * most / FREE_SHARE).executor(Runnable::run).build();
+        this.maxOpenFiles = maxOpenFiles;
+        this.busy = Caffeine.newBuilder().maximumSize(maxOpenFiles - 2L * maxOpenFiles / FREE_FRACTION_DIVISOR).executor(Runnable::run).build();
         this.clock = clock;
     }
 
@@ -73,7 +73,7 @@ public final class ContainerFiles implements AutoCloseable {
     }
 
     public static Path pathOf(Path folder, ContainerRef ref) {
-        return folder.resolve(ref.value().substring(0, SPREAD)).resolve(ref.value() + ".db");
+        return folder.resolve(ref.value().substring(0, FOLDER_PREFIX_LENGTH)).resolve(ref.value() + ".db");
     }
 
     public boolean exists(ContainerRef ref) {
@@ -90,9 +90,9 @@ public final class ContainerFiles implements AutoCloseable {
         Path next = pathOf(ref).resolveSibling(ref.value() + ".next");
         try {
             Database.deleteWithCompanions(next);
-            Files.deleteIfExists(remainsOf(ref));
+            Files.deleteIfExists(lostFilePath(ref));
         } catch (IOException e) {
-            throw VolumeFailedException.making(next, e);
+            throw VolumeFailedException.ofCreateFailure(next, e);
         }
         create(next, command, applied, time);
         swap(ref, next);
@@ -106,7 +106,7 @@ public final class ContainerFiles implements AutoCloseable {
                 Database.sync(folder);
             }
         } catch (IOException e) {
-            throw VolumeFailedException.making(parent, e);
+            throw VolumeFailedException.ofCreateFailure(parent, e);
         }
         ContainerFile.create(path, command, applied, time);
     }
@@ -121,13 +121,13 @@ public final class ContainerFiles implements AutoCloseable {
         if (known != null) {
             throw new DamagedFileException(known);
         }
-        Open entry = acquire(ref);
+        OpenFile entry = acquire(ref);
         try {
             return work.apply(entry.file);
         } catch (DamagedRowException e) {
             // Only what needs this row is refused.
             LOG.error("bucket {}: {}", ref, e.getMessage());
-            tell(ref, e);
+            recordDamage(ref, e);
             throw e;
         } catch (DamagedFileException e) {
             quarantine(ref, e);
@@ -152,7 +152,7 @@ public final class ContainerFiles implements AutoCloseable {
 
     /** Replaces a damaged file with an intact one, and ends its quarantine. */
     public void replace(ContainerRef ref, Path whole) throws IOException {
-        Open damagedOne = open.remove(ref);
+        OpenFile damagedOne = open.remove(ref);
         if (damagedOne != null) {
             damagedOne.file.close();
         }
@@ -163,7 +163,7 @@ public final class ContainerFiles implements AutoCloseable {
         Files.move(whole, path);
         Database.syncFolderOf(path);
         damaged.remove(ref);
-        met.remove(ref);
+        damageReports.remove(ref);
     }
 
     /** Atomically puts a closed file in the place of one that serves no requests, once its last users are done. */
@@ -182,7 +182,7 @@ public final class ContainerFiles implements AutoCloseable {
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
         damaged.remove(ref);
-        met.remove(ref);
+        damageReports.remove(ref);
     }
 
     private void moveOver(Path next, Path path) {
@@ -194,26 +194,26 @@ public final class ContainerFiles implements AutoCloseable {
             Files.move(next, path, StandardCopyOption.ATOMIC_MOVE);
             Database.syncFolderOf(path);
         } catch (IOException e) {
-            throw VolumeFailedException.making(path, e);
+            throw VolumeFailedException.ofCreateFailure(path, e);
         }
     }
 
-    private Open acquire(ContainerRef ref) {
+    private OpenFile acquire(ContainerRef ref) {
         if (closed) {
             throw new VolumeFailedException("the metadata store of this node is closed", new IOException("closed"));
         }
-        if (!open.containsKey(ref) && open.size() >= most) {
+        if (!open.containsKey(ref) && open.size() >= maxOpenFiles) {
             // Concurrent callers may have closed the same file, and opened one each.
-            closeCold(open.size() - most + 1);
+            closeCold(open.size() - maxOpenFiles + 1);
         }
         try {
-            Open entry = open.compute(ref, (_, present) -> {
-                Open used = present == null ? new Open(ContainerFile.open(pathOf(ref), ref)) : present;
-                used.file.logged().use();
+            OpenFile entry = open.compute(ref, (_, present) -> {
+                OpenFile used = present == null ? new OpenFile(ContainerFile.open(pathOf(ref), ref)) : present;
+                used.file.logged().retain();
                 return used;
             });
             entry.lastUse = uses.incrementAndGet();
-            if (entry.uses.incrementAndGet() > USES_OF_A_VISIT && open.size() > most / 2) {
+            if (entry.uses.incrementAndGet() > MIN_USES_FOR_HOT && open.size() > maxOpenFiles / 2) {
                 Boolean _ = busy.get(ref, _ -> true);
             }
             return entry;
@@ -227,8 +227,8 @@ public final class ContainerFiles implements AutoCloseable {
     /** Sets the remains of a lost file aside, durably: it lacks entries, and must not be opened after a restart. */
     public void abandon(ContainerRef ref) {
         damaged.put(ref, ABANDONED);
-        met.put(ref, new Damage(ABANDONED, clock.instant(), 1));
-        Open entry = open.remove(ref);
+        damageReports.put(ref, new Damage(ABANDONED, clock.instant(), 1));
+        OpenFile entry = open.remove(ref);
         Path path = pathOf(ref);
         try {
             Files.createDirectories(Objects.requireNonNull(path.getParent(), "a container's file has a folder"));
@@ -236,21 +236,21 @@ public final class ContainerFiles implements AutoCloseable {
                 entry.file.close();
             }
             if (Files.exists(path)) {
-                Files.move(path, remainsOf(ref), StandardCopyOption.ATOMIC_MOVE);
-            } else if (!Files.exists(remainsOf(ref))) {
-                Files.createFile(remainsOf(ref));
+                Files.move(path, lostFilePath(ref), StandardCopyOption.ATOMIC_MOVE);
+            } else if (!Files.exists(lostFilePath(ref))) {
+                Files.createFile(lostFilePath(ref));
             }
             Database.syncFolderOf(path);
         } catch (IOException e) {
-            throw VolumeFailedException.making(path, e);
+            throw VolumeFailedException.ofCreateFailure(path, e);
         }
     }
 
     public boolean isAbandoned(ContainerRef ref) {
-        return !exists(ref) && Files.exists(remainsOf(ref));
+        return !exists(ref) && Files.exists(lostFilePath(ref));
     }
 
-    private Path remainsOf(ContainerRef ref) {
+    private Path lostFilePath(ContainerRef ref) {
         return pathOf(ref).resolveSibling(ref.value() + ".lost");
     }
 
@@ -264,7 +264,7 @@ public final class ContainerFiles implements AutoCloseable {
     }
 
     /** Whether the file opens, though it may be quarantined. */
-    public boolean opens(ContainerRef ref) {
+    public boolean canOpen(ContainerRef ref) {
         if (!exists(ref)) {
             return false;
         }
@@ -277,19 +277,19 @@ public final class ContainerFiles implements AutoCloseable {
     }
 
     /** Ends a quarantine; the alarm stays. */
-    public void resume(ContainerRef ref) {
+    public void endQuarantine(ContainerRef ref) {
         damaged.remove(ref);
     }
 
     /** Takes a container out of use until the next start. */
     public void quarantine(ContainerRef ref, DamagedFileException e) {
         damaged.putIfAbsent(ref, Objects.requireNonNullElse(e.getMessage(), "the bucket's file is damaged"));
-        tell(ref, e);
+        recordDamage(ref, e);
     }
 
-    private void tell(ContainerRef ref, DamagedFileException e) {
+    private void recordDamage(ContainerRef ref, DamagedFileException e) {
         Damage first = new Damage(withRemedy(ref, e), clock.instant(), 1);
-        met.merge(ref, first, (known, _) -> known.again());
+        damageReports.merge(ref, first, (known, _) -> known.incremented());
     }
 
     private String withRemedy(ContainerRef ref, DamagedFileException e) {
@@ -305,12 +305,12 @@ public final class ContainerFiles implements AutoCloseable {
 
     /** Returns the first damage found in each container since startup. */
     public Map<ContainerRef, Damage> damages() {
-        return Map.copyOf(met);
+        return Map.copyOf(damageReports);
     }
 
     /** A description of damage, when it was first found, and how often. */
     public record Damage(String message, Instant since, long times) {
-        public Damage again() {
+        public Damage incremented() {
             return new Damage(message, since, times + 1);
         }
     }
@@ -318,7 +318,7 @@ public final class ContainerFiles implements AutoCloseable {
     /** Returns the files that need a flush, ordered by their first unflushed log entry. */
     public List<ContainerFile> unflushed() {
         return open.values().stream().map(entry -> entry.file)
-                .filter(file -> file.logged().wantsFlush())
+                .filter(file -> file.logged().needsFlush())
                 .sorted(Comparator.comparingLong(file -> file.logged().firstUnflushed().orElse(Long.MAX_VALUE)))
                 .toList();
     }
@@ -326,8 +326,8 @@ public final class ContainerFiles implements AutoCloseable {
     /** Flushes a file, and shrinks it, unless it was closed in the meantime, which flushes it too. */
     public void flush(ContainerFile file) {
         ContainerRef ref = refOf(file.logged().path());
-        Open used = open.computeIfPresent(ref, (_, present) -> {
-            present.file.logged().use();
+        OpenFile used = open.computeIfPresent(ref, (_, present) -> {
+            present.file.logged().retain();
             return present;
         });
         if (used != null) {
@@ -348,10 +348,10 @@ public final class ContainerFiles implements AutoCloseable {
     /**
      * Closes cold files until part of the cache is free. The flusher calls it.
      *
-     * @param spacious false if the disk is nearly full, which closes all idle files, because each WAL takes several MiB
+     * @param hasFreeSpace false if the disk is nearly full, which closes all idle files, because each WAL takes several MiB
      */
-    public void closeAhead(boolean spacious) {
-        int wanted = open.size() - (spacious ? most - most / FREE_SHARE : 0);
+    public void evictColdFiles(boolean hasFreeSpace) {
+        int wanted = open.size() - (hasFreeSpace ? maxOpenFiles - maxOpenFiles / FREE_FRACTION_DIVISOR : 0);
         if (wanted > 0) {
             closeCold(wanted);
         }
@@ -400,9 +400,9 @@ public final class ContainerFiles implements AutoCloseable {
             return false;
         }
         Database.deleteWithCompanions(pathOf(ref));
-        if (Files.deleteIfExists(remainsOf(ref))) {
+        if (Files.deleteIfExists(lostFilePath(ref))) {
             damaged.remove(ref);
-            met.remove(ref);
+            damageReports.remove(ref);
         }
         return true;
     }
@@ -415,12 +415,12 @@ public final class ContainerFiles implements AutoCloseable {
         }
     }
 
-    private static final class Open {
+    private static final class OpenFile {
         final ContainerFile file;
         final AtomicLong uses = new AtomicLong();
         volatile long lastUse;
 
-        Open(ContainerFile file) {
+        OpenFile(ContainerFile file) {
             this.file = file;
         }
     }

@@ -100,7 +100,7 @@ public final class ContainerImport {
      *
      * @param live how many metachunks and garbage notes refer to its chunk files
      */
-    public void write(WriteId write, WriteState state, long live, Instant time) {
+    public void addWrite(WriteId write, WriteState state, long live, Instant time) {
         WriteTable.insert(at(time), write, state, live);
     }
 
@@ -109,7 +109,7 @@ public final class ContainerImport {
      *
      * @param owner the id of its version, or of the write of a part or of an uncommitted object
      */
-    public void metachunk(WriteId owner, WriteId write, Metachunk metachunk) {
+    public void addMetachunk(WriteId owner, WriteId write, Metachunk metachunk) {
         Location location = metachunk.location() instanceof Location.Both both ? both.near() : metachunk.location();
         Long body = null;
         if (location instanceof Location.Inline(InlineBytes bytes)) {
@@ -119,12 +119,12 @@ public final class ContainerImport {
         byte[] replicas = location instanceof Location.Local local
                 ? Cbor.encodeList(local.replicas(), ChunkReplica.class)
                 : null;
-        new MetachunkTable.Stored(Ids.raw(owner), metachunk.index(), metachunk.offset(), metachunk.length(),
+        new MetachunkTable.MetachunkRow(Ids.raw(owner), metachunk.index(), metachunk.offset(), metachunk.length(),
                 Ids.raw(write), replicas, null, metachunk.blocks().bytes(), body, null).insert(tx);
     }
 
     /** Adds the current version of a key. */
-    public void version(VersionId version, ObjectHead head, Instant created, Instant modified,
+    public void addVersion(VersionId version, ObjectHead head, Instant created, Instant modified,
             Optional<Instant> lastRead, Optional<Tiered> tiered) {
         byte[] id = Ids.raw(version);
         var blocks = MetachunkTable.blocks(tx.file(), id);
@@ -139,14 +139,14 @@ public final class ContainerImport {
                 tiered.map(copy -> copy.remote().target()).orElse(null),
                 released.map(copy -> copy.movement().storageClass()).orElse(null), VersionLock.NONE, head.tags());
         VersionRow row = new VersionRow(head.key().utf8(), id, head.size(), created.toEpochMilli(),
-                lastRead.map(Instant::toEpochMilli).orElse(null), null, tx.now(), value, VersionRow.Shelf.CURRENT);
+                lastRead.map(Instant::toEpochMilli).orElse(null), null, tx.now(), value, VersionRow.RowTable.CURRENT);
         row.insert(tx);
-        tiered.ifPresent(copy -> point(row, copy));
+        tiered.ifPresent(copy -> addRemoteLocation(row, copy));
     }
 
-    private void point(VersionRow version, Tiered copy) {
-        MetachunkTable.setRemote(tx, version.raw(),
-                PackTable.point(tx, copy.remote(), copy.evidence(), PackTable.Share.of(copy.places())), copy.places());
+    private void addRemoteLocation(VersionRow version, Tiered copy) {
+        MetachunkTable.setRemote(tx, version.rawId(),
+                PackTable.addReference(tx, copy.remote(), copy.evidence(), PackTable.Share.of(copy.places())), copy.places());
         TransitionState state = copy.releaseDue()
                 .<TransitionState>map(due -> new TransitionState.Committed(copy.remote(), copy.evidence(), due))
                 .orElse(new TransitionState.Released(copy.remote(), copy.evidence()));
@@ -156,14 +156,14 @@ public final class ContainerImport {
         try (IntentTable.Writer intents = new IntentTable.Writer(tx)) {
             intents.insert(intent);
             // Local bytes are released only after a new backup holds the pointer.
-            intents.commit(intents.stored(intent.id()).orElseThrow(), intent, version.value().stamp());
+            intents.commit(intents.load(intent.id()).orElseThrow(), intent, version.value().stamp());
         }
     }
 
     /** Adds an open multipart upload, or a completed one whose completion a client may still retry. */
-    public void upload(UploadEntry upload) {
+    public void addUpload(UploadEntry upload) {
         if (upload.completed().isPresent()) {
-            UploadTable.completed(tx, upload, Ids.raw(upload.completed().get()));
+            UploadTable.markCompleted(tx, upload, Ids.raw(upload.completed().get()));
         } else {
             UploadTable.insert(at(upload.begun()), upload.id(), upload.head());
             tx.header().openUploads++;
@@ -171,26 +171,26 @@ public final class ContainerImport {
     }
 
     /** Adds a part, which consists of the metachunks added under its write. */
-    public void part(CommitPart part, Instant modified) {
+    public void addPart(CommitPart part, Instant modified) {
         byte[] write = Ids.raw(part.write());
         UploadTable.insertPart(at(modified), part, write, MetachunkTable.blocks(tx.file(), write).size());
     }
 
-    public void garbageChunks(WriteId write, List<ChunkReplica> replicas) {
+    public void addGarbageChunks(WriteId write, List<ChunkReplica> replicas) {
         GarbageTable.noteChunks(tx, replicas, Ids.raw(write));
     }
 
     /** Notes a remote object that no version refers to. */
-    public void garbageObject(RemoteObject remote, Instant due) {
-        GarbageTable.noteAlone(tx, remote, due.toEpochMilli());
+    public void addGarbageObject(RemoteObject remote, Instant due) {
+        GarbageTable.noteUnsharedObject(tx, remote, due.toEpochMilli());
     }
 
     /** Notes a remote key that an uncommitted move may have written. */
-    public void garbageAttempt(String target, String fingerprint, String bucket, String key,
+    public void addGarbageAttempt(String target, String fingerprint, String bucket, String key,
             Optional<String> uploadId) {
         // Due after any backup was made, so a restore drops the note: the lost node may have committed the key.
         GarbageTable.insert(
-                tx, new GarbageNote.RemoteAttempt(GarbageTable.next(tx), tx.instant().plusMillis(1), target,
+                tx, new GarbageNote.RemoteAttempt(GarbageTable.allocateId(tx), tx.instant().plusMillis(1), target,
                         fingerprint, bucket, key, Optional.empty(), uploadId, Optional.empty(), Optional.empty()),
                 null, null);
     }

@@ -184,7 +184,7 @@ final class ContainerSchema {
                             CREATE TABLE held (
                               holding INTEGER NOT NULL, owner BLOB NOT NULL, idx INTEGER NOT NULL,
                               PRIMARY KEY (holding, owner, idx)) STRICT, WITHOUT ROWID""",
-                    BackupJournal.SCHEMA, HeldTable.NEEDS_FILL.formatted("main"))),
+                    BackupJournal.SCHEMA, ReverseDirectoryTable.NEEDS_FILL.formatted("main"))),
                     new FileFormat.Migration(FormatLevel.V25, level25()),
                     new FileFormat.Migration(FormatLevel.V26, level26())));
 

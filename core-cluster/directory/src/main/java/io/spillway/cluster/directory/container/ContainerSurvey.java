@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import io.spillway.cluster.api.location.Location.ChunkReplica;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.VolumeId;
-import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
-import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener.LostObject;
 import io.spillway.cluster.api.transition.Cohort;
 import io.spillway.cluster.api.transition.Cohort.Course;
 import io.spillway.cluster.api.transition.GarbageNote;
@@ -22,7 +22,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 
 /** Scans a restored container file for its volumes, targets and lost objects. It needs exclusive access to the file. */
 public final class ContainerSurvey implements AutoCloseable {
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
     private static final byte[] FIRST = new byte[0];
 
     private final Database file;
@@ -34,7 +34,7 @@ public final class ContainerSurvey implements AutoCloseable {
     /** The highest term of an owner of an open attempt or recall; 0 if there is none. */
     public long newestTerm() {
         AtomicLong newest = new AtomicLong();
-        courses(course -> newest.accumulateAndGet(termOf(course.state()), Math::max));
+        forEachCourse(course -> newest.accumulateAndGet(termOf(course.state()), Math::max));
         return newest.get();
     }
 
@@ -48,22 +48,22 @@ public final class ContainerSurvey implements AutoCloseable {
         };
     }
 
-    private void courses(Consumer<Course> told) {
-        for (List<Cohort> page = Cohorts.behind(file, 0, PAGE); !page.isEmpty(); page = Cohorts.behind(file,
-                page.getLast().number(), PAGE)) {
-            page.forEach(cohort -> told.accept(cohort.course()));
+    private void forEachCourse(Consumer<Course> listener) {
+        for (List<Cohort> page = Cohorts.listAfter(file, 0, PAGE_SIZE); !page.isEmpty(); page = Cohorts.listAfter(file,
+                page.getLast().number(), PAGE_SIZE)) {
+            page.forEach(cohort -> listener.accept(cohort.course()));
         }
     }
 
     /** Volumes that pointers and garbage notes name. */
     public Set<VolumeId> volumes() {
         Set<VolumeId> volumes = new HashSet<>();
-        for (List<MetachunkTable.Stored> page = MetachunkTable.inFiles(file, FIRST, -1, PAGE); !page
-                .isEmpty(); page = MetachunkTable.inFiles(file, page.getLast().owner(), page.getLast().index(), PAGE)) {
+        for (List<MetachunkTable.MetachunkRow> page = MetachunkTable.listWithChunkFiles(file, FIRST, -1, PAGE_SIZE); !page
+                .isEmpty(); page = MetachunkTable.listWithChunkFiles(file, page.getLast().owner(), page.getLast().index(), PAGE_SIZE)) {
             page.forEach(metachunk -> add(volumes,
                     metachunk.replicas().stream().filter(ChunkReplica::isMade).toList()));
         }
-        notes(note -> {
+        forEachGarbageNote(note -> {
             if (note instanceof GarbageNote.LocalChunks chunks) {
                 add(volumes, chunks.replicas());
             }
@@ -77,7 +77,7 @@ public final class ContainerSurvey implements AutoCloseable {
 
     /** Receives references to targets, possibly several for each target. */
     @FunctionalInterface
-    public interface Targets {
+    public interface TargetListener {
         /**
          * Receives one reference to a target.
          *
@@ -87,33 +87,33 @@ public final class ContainerSurvey implements AutoCloseable {
     }
 
     /** Reports every target that a pack, a garbage note or an open move references. */
-    public void targets(Targets told) {
-        for (List<PackTable.Stored> page = PackTable.behind(file, 0, PAGE); !page.isEmpty(); page = PackTable
-                .behind(file, page.getLast().id(), PAGE)) {
-            page.forEach(pack -> told.target(pack.object().target(), pack.object().fingerprint(), pack.versions()));
+    public void reportTargets(TargetListener listener) {
+        for (List<PackTable.PackRow> page = PackTable.listAfter(file, 0, PAGE_SIZE); !page.isEmpty(); page = PackTable
+                .listAfter(file, page.getLast().id(), PAGE_SIZE)) {
+            page.forEach(pack -> listener.target(pack.object().target(), pack.object().fingerprint(), pack.versions()));
         }
-        notes(note -> {
+        forEachGarbageNote(note -> {
             switch (note) {
                 case GarbageNote.LocalChunks _,GarbageNote.ExpiredVersions _ -> {
                     // These notes reference no target.
                 }
                 case GarbageNote.RemoteBytes bytes ->
-                    told.target(bytes.remote().target(), bytes.remote().fingerprint(), 0);
-                case GarbageNote.DeadBytes dead -> told.target(dead.remote().target(), dead.remote().fingerprint(), 0);
-                case GarbageNote.RemoteAttempt attempt -> told.target(attempt.target(), attempt.fingerprint(), 0);
+                    listener.target(bytes.remote().target(), bytes.remote().fingerprint(), 0);
+                case GarbageNote.DeadBytes dead -> listener.target(dead.remote().target(), dead.remote().fingerprint(), 0);
+                case GarbageNote.RemoteAttempt attempt -> listener.target(attempt.target(), attempt.fingerprint(), 0);
             }
         });
-        courses(course -> {
+        forEachCourse(course -> {
             if (course.state() instanceof TransitionState.Open && course.movement() instanceof Movement.Tier tier) {
-                told.target(tier.target(), tier.fingerprint(), 0);
+                listener.target(tier.target(), tier.fingerprint(), 0);
             }
         });
     }
 
-    private void notes(Consumer<GarbageNote> told) {
-        for (List<GarbageNote> page = GarbageTable.all(file, 0, PAGE); !page.isEmpty(); page = GarbageTable.all(file,
-                page.getLast().id(), PAGE)) {
-            page.forEach(told);
+    private void forEachGarbageNote(Consumer<GarbageNote> listener) {
+        for (List<GarbageNote> page = GarbageTable.listAfter(file, 0, PAGE_SIZE); !page.isEmpty(); page = GarbageTable.listAfter(file,
+                page.getLast().id(), PAGE_SIZE)) {
+            page.forEach(listener);
         }
     }
 
@@ -121,31 +121,31 @@ public final class ContainerSurvey implements AutoCloseable {
      * Reports every local-only version, including expired ones, whose data is missing from this file and the available
      * volumes.
      */
-    public void lost(ContainerName container, VolumesAtHand volumes, LostObjects told) throws IOException {
-        for (List<VersionRow> page = VersionTable.behind(file, FIRST, FIRST, PAGE); !page.isEmpty(); page = VersionTable
-                .behind(file, page.getLast().utf8(), page.getLast().raw(), PAGE)) {
-            lost(container, volumes, page, told);
+    public void reportLostObjects(ContainerName container, AvailableVolumes volumes, LostObjectListener listener) throws IOException {
+        for (List<VersionRow> page = VersionTable.listAfter(file, FIRST, FIRST, PAGE_SIZE); !page.isEmpty(); page = VersionTable
+                .listAfter(file, page.getLast().keyBytes(), page.getLast().rawId(), PAGE_SIZE)) {
+            reportLostObjects(container, volumes, page, listener);
         }
-        for (List<VersionRow> page = FormerTable.behind(file, FIRST, PAGE); !page.isEmpty(); page = FormerTable.behind(
+        for (List<VersionRow> page = NoncurrentTable.listAfter(file, FIRST, PAGE_SIZE); !page.isEmpty(); page = NoncurrentTable.listAfter(
                 file,
-                page.getLast().raw(), PAGE)) {
-            lost(container, volumes, page, told);
+                page.getLast().rawId(), PAGE_SIZE)) {
+            reportLostObjects(container, volumes, page, listener);
         }
         long now = Header.load(file).time;
-        for (List<VersionRow> page = ExpiredTable.behind(file, FIRST, PAGE); !page.isEmpty(); page = ExpiredTable
-                .behind(file, page.getLast().raw(), PAGE)) {
+        for (List<VersionRow> page = ExpiredTable.listAfter(file, FIRST, PAGE_SIZE); !page.isEmpty(); page = ExpiredTable
+                .listAfter(file, page.getLast().rawId(), PAGE_SIZE)) {
             // Of the history, only the versions from which this restore has fallen back are a loss that clients notice.
-            lost(container, volumes,
-                    page.stream().filter(row -> !HistoryBatches.wasSetAsideBefore(file, row, now)).toList(), told);
+            reportLostObjects(container, volumes,
+                    page.stream().filter(row -> !HistoryBatches.wasSetAsideBefore(file, row, now)).toList(), listener);
         }
     }
 
-    private void lost(ContainerName container, VolumesAtHand volumes, List<VersionRow> page, LostObjects told)
+    private void reportLostObjects(ContainerName container, AvailableVolumes volumes, List<VersionRow> page, LostObjectListener listener)
             throws IOException {
         for (VersionRow version : page) {
             if (version.value().placement() == VersionRow.Placement.LOCAL
-                    && ContainerRefit.isLost(file, version.raw(), volumes)) {
-                told.lost(new LostObject(container, version.key(), version.version(), version.size()));
+                    && ContainerRestore.isLost(file, version.rawId(), volumes)) {
+                listener.onLost(new LostObject(container, version.key(), version.version(), version.size()));
             }
         }
     }

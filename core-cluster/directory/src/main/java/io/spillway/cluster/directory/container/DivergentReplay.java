@@ -23,13 +23,13 @@ final class DivergentReplay {
     private DivergentReplay() {}
 
     static Outcome apply(Transaction operation, ApplyDivergent command) {
-        Transaction tx = operation.by(new Origin(DivergentChange.ORIGIN, Origin.Way.DIRECT));
+        Transaction tx = operation.withOrigin(new Origin(DivergentChange.ORIGIN, Origin.Way.DIRECT));
         DivergentChange change = command.change();
         Optional<VersionId> version = Optional.of(change.version());
         return switch (change.kind()) {
-            case SETTINGS -> configure(tx, change.settings().orElseThrow(), command.scope());
-            case LOCK -> lock(tx, change);
-            case TAGS -> ObjectCommands.tag(tx, new ObjectCommand.TagObject(command.container(),
+            case SETTINGS -> replaySettings(tx, change.settings().orElseThrow(), command.scope());
+            case LOCK -> replayLock(tx, change);
+            case TAGS -> ObjectCommands.replaceTags(tx, new ObjectCommand.TagObject(command.container(),
                     change.key().orElseThrow(), version, change.head().orElseThrow().tags()));
             case ATTRIBUTES -> {
                 ObjectHead head = change.head().orElseThrow();
@@ -41,11 +41,11 @@ final class DivergentReplay {
                     new ObjectCommand.SetObjectAcl(command.container(), change.key().orElseThrow(), change.version(),
                             change.head().orElseThrow().attributes().system(Acl.NAME)));
             case DELETE -> delete(tx, command, version);
-            case MARKER -> mark(tx, command);
+            case MARKER -> replayDeleteMarker(tx, command);
         };
     }
 
-    private static Outcome mark(Transaction tx, ApplyDivergent command) {
+    private static Outcome replayDeleteMarker(Transaction tx, ApplyDivergent command) {
         Optional<VersionRow> current = ObjectCommands.current(tx, command.change().key().orElseThrow());
         if (current.isEmpty()) {
             return new Outcome.Done();
@@ -64,9 +64,9 @@ final class DivergentReplay {
                 command.graces()));
     }
 
-    private static Outcome lock(Transaction tx, DivergentChange change) {
+    private static Outcome replayLock(Transaction tx, DivergentChange change) {
         ObjectHead head = change.head().orElseThrow();
-        Optional<VersionRow> found = VersionTable.narrow(tx.file(), head.key(), change.version());
+        Optional<VersionRow> found = VersionTable.findRow(tx.file(), head.key(), change.version());
         if (found.isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchVersion());
         }
@@ -74,9 +74,9 @@ final class DivergentReplay {
         change.stays().ifPresent(until -> Exemptions.extend(tx, row, until));
         VersionLock stronger = row.value().lock().strengthened(tx, head.lock());
         if (!stronger.terms().equals(row.value().lock().terms())) {
-            enableLocking(tx, ObjectLock.Settings.PLAIN);
-            row.with(tx, row.value().locked(stronger)).update(tx);
-            tx.record(Change.Kind.LOCK, row);
+            enableLocking(tx, ObjectLock.Settings.NO_DEFAULT_RETENTION);
+            row.withValue(tx, row.value().withLock(stronger)).update(tx);
+            tx.recordChange(Change.Kind.LOCK, row);
         }
         return new Outcome.Done();
     }
@@ -90,7 +90,7 @@ final class DivergentReplay {
         }
     }
 
-    private static Outcome configure(Transaction tx, Section.Settings settings, DivergentChange.Scope scope) {
+    private static Outcome replaySettings(Transaction tx, Section.Settings settings, DivergentChange.Scope scope) {
         settings.locking().ifPresent(locking -> enableLocking(tx, locking));
         if (scope == DivergentChange.Scope.LOCKS) {
             return new Outcome.Done();
@@ -100,8 +100,8 @@ final class DivergentReplay {
         if (header.locking == null && settings.versioning() != Versioning.OFF) {
             header.versioning = settings.versioning();
         }
-        header.mostObjects = settings.mostObjects().orElse(null);
-        header.mostBytes = settings.mostBytes().orElse(null);
+        header.maxObjects = settings.mostObjects().orElse(null);
+        header.maxBytes = settings.mostBytes().orElse(null);
         TagTable.replace(tx, settings.tags());
         SettingTable.replace(tx, settings.documents().orElse(Map.of()));
         if (!settings.lifecycle().equals(LifecycleTable.find(tx.file()))) {

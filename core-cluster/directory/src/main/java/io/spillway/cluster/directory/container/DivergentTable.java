@@ -40,7 +40,7 @@ final class DivergentTable {
     }
 
     /** Keeps the net effect of the changes after a position. New versions are set aside whole, so they need no row. */
-    static void keep(Transaction tx, long position, List<Change> changes) {
+    static void saveChanges(Transaction tx, long position, List<Change> changes) {
         if (!exists(tx.file())) {
             return;
         }
@@ -65,14 +65,14 @@ final class DivergentTable {
                 created.add(version);
             }
         }
-        latest.forEach((subject, change) -> keep(tx, position, subject, change));
+        latest.forEach((subject, change) -> saveChanges(tx, position, subject, change));
         if (ContainerSchema.FORMAT.levelOf(tx.file()).isAtLeast(FormatLevel.V25)) {
-            keepExemptions(tx, position, changes);
+            saveExemptions(tx, position, changes);
             if (position == 0 && !latest.containsKey(new Subject(Kind.SETTINGS, VersionId.NULL))) {
                 // A bucket that was never replicated has no change log. Without objects, nothing else would list it.
-                Section.Settings settings = Sections.settings(tx.file(), tx.header());
+                Section.Settings settings = SectionBuilder.settings(tx.file(), tx.header());
                 if (!settings.equals(DivergentChange.UNCONFIGURED) || changes.isEmpty()
-                        && Listings.slots(tx.file(), new byte[0], KeyRange.BEHIND_ALL, 1).isEmpty()) {
+                        && Listings.slots(tx.file(), new byte[0], KeyRange.AFTER_ALL_KEYS, 1).isEmpty()) {
                     store(tx, DivergentChange.ofNewBucket(nextId(tx), tx.instant(), settings));
                 }
             }
@@ -80,13 +80,13 @@ final class DivergentTable {
     }
 
     /** An exemption is logged as {@code STORED}, and an undelete as the {@code PUT} of an old version. */
-    private static void keepExemptions(Transaction tx, long position, List<Change> changes) {
+    private static void saveExemptions(Transaction tx, long position, List<Change> changes) {
         Set<VersionId> seen = new HashSet<>();
         for (Change change : changes) {
             if (change.kind() == Change.Kind.STORED || change.kind() == Change.Kind.PUT) {
                 change.slot().filter(slot -> seen.add(slot.version())).flatMap(slot -> rowOf(tx, slot))
                         .ifPresent(row -> {
-                            Long stays = row.stays();
+                            Long stays = row.exemptUntil();
                             if (stays != null && stays > tx.now() && row.value().stamp() <= position) {
                                 store(tx, DivergentChange.ofExemption(nextId(tx), position, change.time(),
                                         row.version(), head(tx, row), Instant.ofEpochMilli(stays)));
@@ -104,20 +104,20 @@ final class DivergentTable {
             case ACL -> Optional.of(Kind.ACL);
             case MARKER -> Optional.of(Kind.MARKER);
             // A rename is rolled back whole. Replaying its delete alone would destroy the object.
-            case DELETE -> Renames.isDeparture(change) ? Optional.empty() : Optional.of(Kind.DELETE);
+            case DELETE -> Renames.isRenameSource(change) ? Optional.empty() : Optional.of(Kind.DELETE);
             case SETTINGS -> Optional.of(Kind.SETTINGS);
             case PUT, MISSED, TIERED, RELEASED, RECALLED, RESTORING, RESTORED, STORED -> Optional.empty();
         };
     }
 
     private static Optional<VersionRow> rowOf(Transaction tx, Slot slot) {
-        return VersionTable.narrow(tx.file(), slot.key(), slot.version());
+        return VersionTable.findRow(tx.file(), slot.key(), slot.version());
     }
 
-    private static void keep(Transaction tx, long position, Subject subject, Change change) {
+    private static void saveChanges(Transaction tx, long position, Subject subject, Change change) {
         Kind kind = subject.kind();
         if (kind == Kind.SETTINGS) {
-            Section.Settings settings = Sections.settings(tx.file(), tx.header());
+            Section.Settings settings = SectionBuilder.settings(tx.file(), tx.header());
             store(tx, new DivergentChange(nextId(tx), kind, position, change.time(), Optional.empty(), VersionId.NULL,
                     Optional.empty(), Optional.of(settings), settings.locking().isPresent()));
             return;
@@ -125,8 +125,8 @@ final class DivergentTable {
         Slot slot = change.slot().orElseThrow();
         Optional<VersionRow> row = rowOf(tx, slot);
         boolean inEffect = switch (kind) {
-            case DELETE -> VersionTable.narrow(tx.file(), slot.key(), slot.publicId().orElse(VersionId.NULL)).isEmpty();
-            case MARKER -> row.isPresent() && VersionTable.narrow(tx.file(), slot.key(), null).isEmpty();
+            case DELETE -> VersionTable.findRow(tx.file(), slot.key(), slot.publicId().orElse(VersionId.NULL)).isEmpty();
+            case MARKER -> row.isPresent() && VersionTable.findRow(tx.file(), slot.key(), null).isEmpty();
             case ACL, LOCK, TAGS, ATTRIBUTES, SETTINGS -> row.isPresent();
         };
         if (inEffect) {
@@ -137,9 +137,9 @@ final class DivergentTable {
     }
 
     /** Keeps the lock of a version that was set aside, if the primary turns out to have it with another lock. */
-    static void keepLock(Transaction tx, VersionRow row, ObjectLock atPrimary) {
+    static void saveDivergentLock(Transaction tx, VersionRow row, ObjectLock atPrimary) {
         VersionLock lock = row.value().lock();
-        if (lock.holds(tx) && !lock.terms().equals(atPrimary) && exists(tx.file())) {
+        if (lock.isInForce(tx) && !lock.terms().equals(atPrimary) && exists(tx.file())) {
             store(tx, new DivergentChange(nextId(tx), Kind.LOCK, tx.header().lastChange, tx.instant(),
                     Optional.of(row.key()), row.version(), Optional.of(head(tx, row)), Optional.empty(),
                     /* unmerged= */ true));
@@ -147,24 +147,24 @@ final class DivergentTable {
     }
 
     private static ObjectHead head(Transaction tx, VersionRow row) {
-        return VersionTable.whole(tx.file(), row).head();
+        return VersionTable.loadVersion(tx.file(), row).head();
     }
 
     /** Sets a version aside that the primary deleted before it learnt of its lock or exemption. Returns whether it did. */
-    static boolean rescue(Transaction tx, VersionRow row) {
+    static boolean setAsideIfLocked(Transaction tx, VersionRow row) {
         List<DivergentChange> locks = exists(tx.file())
-                ? tx.file().all(SELECT + "WHERE unmerged=? ORDER BY id", DivergentTable::read, row.raw())
+                ? tx.file().all(SELECT + "WHERE unmerged=? ORDER BY id", DivergentTable::read, row.rawId())
                 : List.of();
         VersionLock lock = VersionLock.NONE;
         for (DivergentChange change : locks) {
             lock = lock.strengthened(tx, change.head().orElseThrow().lock());
             delete(tx, change.id());
         }
-        if (!lock.holds(tx) && locks.stream().allMatch(change -> change.stays().isEmpty())) {
+        if (!lock.isInForce(tx) && locks.stream().allMatch(change -> change.stays().isEmpty())) {
             return false;
         }
-        VersionRow locked = row.with(tx, row.value().locked(row.value().lock().strengthened(tx, lock.terms())));
-        ExpiredTable.leaveBehind(tx, List.of(locked));
+        VersionRow locked = row.withValue(tx, row.value().withLock(row.value().lock().strengthened(tx, lock.terms())));
+        ExpiredTable.setAsideDivergent(tx, List.of(locked));
         return true;
     }
 
@@ -215,11 +215,11 @@ final class DivergentTable {
     }
 
     private static DivergentChange read(Row row) throws SQLException {
-        row.begin();
+        row.startChecksum();
         row.number(1);
         row.bytesOrNull(2);
         byte[] value = row.bytes(3);
-        row.require("divergent", 4);
+        row.verifyChecksum("divergent", 4);
         return Cbor.decode(value, DivergentChange.class);
     }
 }

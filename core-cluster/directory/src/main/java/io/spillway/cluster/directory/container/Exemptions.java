@@ -29,27 +29,27 @@ final class Exemptions {
         if (tx.header().followers > 0 && tx.header().state == Header.State.OPEN && areReplicated(tx.file())
                 && ChangeTable.followers(tx.file()).stream()
                         .anyMatch(follower -> follower.name().equals(Section.SITE))) {
-            tx.record(Change.Kind.STORED, row);
+            tx.recordChange(Change.Kind.STORED, row);
         }
     }
 
     /** Merges a former primary's exemption: the later end wins. */
     static void extend(Transaction tx, VersionRow row, Instant until) {
-        if (areReplicated(tx.file()) && until.toEpochMilli() > Objects.requireNonNullElse(row.stays(), 0L)) {
-            update(tx, row.staying(tx, until));
+        if (areReplicated(tx.file()) && until.toEpochMilli() > Objects.requireNonNullElse(row.exemptUntil(), 0L)) {
+            update(tx, row.withExemption(tx, until));
         }
     }
 
     /** Gives a version that has just arrived the primary's exemption, and the later of both sites' reads. */
-    static void arrive(Transaction tx, Section.Item.Version version) {
+    static void applyReplicated(Transaction tx, Section.Item.Version version) {
         if ((version.stays().isPresent() || version.lastRead().isPresent()) && areReplicated(tx.file())) {
-            VersionTable.kept(tx.file(), version.key(), version.version()).ifPresent(row -> {
-                VersionRow exempt = version.stays().map(until -> row.staying(tx, until)).orElse(row);
+            VersionTable.findRowAnywhere(tx.file(), version.key(), version.version()).ifPresent(row -> {
+                VersionRow exempt = version.stays().map(until -> row.withExemption(tx, until)).orElse(row);
                 version.lastRead()
-                        .map(read -> exempt.readAt(tx,
+                        .map(read -> exempt.withLastRead(tx,
                                 Math.max(read.toEpochMilli(), Objects.requireNonNullElse(row.lastRead(), 0L))))
                         .orElse(exempt).update(tx);
-                version.reads().ifPresent(times -> ReadTable.arrive(tx, row, times));
+                version.reads().ifPresent(times -> ReadTable.applyReplicated(tx, row, times));
             });
         }
     }

@@ -29,8 +29,8 @@ import io.spillway.cluster.directory.TieringCommand.DropExpired;
 import io.spillway.cluster.directory.TieringCommand.ExpireVersions;
 import io.spillway.cluster.directory.TieringCommand.Expiring;
 import io.spillway.cluster.directory.TieringCommand.RemoveExpired;
-import io.spillway.cluster.directory.container.VersionRow.Shelf;
-import io.spillway.cluster.directory.container.VersionRow.Shelf.Kind;
+import io.spillway.cluster.directory.container.VersionRow.RowTable;
+import io.spillway.cluster.directory.container.VersionRow.RowTable.Kind;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
@@ -41,25 +41,25 @@ import io.spillway.cluster.directory.sqlite.Row;
 final class ExpiredTable {
     private static final String COLUMNS = "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched, v.value,"
             + " v.batch, v.marked, v.crc";
-    private static final String NARROW = "SELECT " + COLUMNS + " FROM expired v ";
+    private static final String SELECT_ROW = "SELECT " + COLUMNS + " FROM expired v ";
     /** The check that a version is still old enough to expire counts at most this many newer versions. */
-    private static final long FAR_BACK = 1_000;
+    private static final long MAX_NEWER_VERSIONS_COUNTED = 1_000;
 
     private ExpiredTable() {}
 
     static VersionRow read(Row row) throws SQLException {
-        return VersionRow.read(row, ExpiredTable::rest);
+        return VersionRow.read(row, ExpiredTable::readTrailingColumns);
     }
 
-    private static Shelf rest(Row row) throws SQLException {
-        Shelf shelf = new Shelf.Expired(row.number(9), Kind.values()[(int) row.number(10)]);
-        row.require("expired", 11);
+    private static RowTable readTrailingColumns(Row row) throws SQLException {
+        RowTable shelf = new RowTable.Expired(row.number(9), Kind.values()[(int) row.number(10)]);
+        row.verifyChecksum("expired", 11);
         return shelf;
     }
 
     /** A version that was set aside. */
     static Optional<VersionRow> find(Database file, ObjectKey key, VersionId version) {
-        return file.one(NARROW + "WHERE v.version=? AND v.key=? AND v.marked<>1", ExpiredTable::read, Ids.raw(version),
+        return file.one(SELECT_ROW + "WHERE v.version=? AND v.key=? AND v.marked<>1", ExpiredTable::read, Ids.raw(version),
                 key.utf8());
     }
 
@@ -70,24 +70,24 @@ final class ExpiredTable {
                     VersionRow narrow = read(row);
                     return narrow.isMarker()
                             ? Optional.<ObjectVersion>empty()
-                            : Optional.of(VersionTable.whole(narrow, row, 12));
+                            : Optional.of(VersionTable.loadVersion(narrow, row, 12));
                 }, Ids.raw(version), key.utf8()).flatMap(found -> found);
     }
 
     static List<Expired> list(Database file, String prefix, Optional<Position> after, int limit) {
-        return list(file, "NOT (e." + ExpiryBrake.IS_LEFT + ") AND ", prefix, after, limit);
+        return list(file, "NOT (e." + ExpiryBrake.IS_DIVERGENT + ") AND ", prefix, after, limit);
     }
 
     /** Lists the divergent versions that a failover set aside. */
-    static List<Expired> leftBehind(Database file, String prefix, Optional<Position> after, int limit) {
-        return list(file, "e." + ExpiryBrake.IS_LEFT + " AND ", prefix, after,
+    static List<Expired> listDivergent(Database file, String prefix, Optional<Position> after, int limit) {
+        return list(file, "e." + ExpiryBrake.IS_DIVERGENT + " AND ", prefix, after,
                 limit);
     }
 
     private static List<Expired> list(Database file, String which, String prefix, Optional<Position> after,
             int limit) {
         byte[] low = Ids.utf8(prefix);
-        byte[] high = Ids.behind(low).orElse(KeyRange.BEHIND_ALL);
+        byte[] high = Ids.prefixEnd(low).orElse(KeyRange.AFTER_ALL_KEYS);
         return file.all("SELECT " + COLUMNS + ", e.time, e.until, e.policy, e.rule FROM expired v"
                 + " JOIN expiry e ON e.id=v.batch WHERE " + which + "v.key>=? AND v.key<? AND (v.key, v.version)>(?,?)"
                 // A marker alone hides nothing that could come back.
@@ -96,15 +96,15 @@ final class ExpiredTable {
                 + " OR EXISTS (SELECT 1 FROM expired x WHERE x.key=v.key AND x.batch=v.batch AND x.marked<>1))"
                 + " ORDER BY v.key, v.version LIMIT ?", row -> {
                     VersionRow version = read(row);
-                    return new Expired(version.key(), version.version(), shelf(version).marked(), version.size(),
+                    return new Expired(version.key(), version.version(), expiredTableOf(version).representsMarker(), version.size(),
                             Instant.ofEpochMilli(row.number(12)), Instant.ofEpochMilli(row.number(13)), row.text(14),
                             row.text(15));
                 }, low, high, after.map(last -> last.key().utf8()).orElse(low),
                 after.map(last -> Ids.raw(last.version())).orElse(new byte[0]), limit);
     }
 
-    private static Shelf.Expired shelf(VersionRow version) {
-        return (Shelf.Expired) version.shelf();
+    private static RowTable.Expired expiredTableOf(VersionRow version) {
+        return (RowTable.Expired) version.table();
     }
 
     /**
@@ -120,105 +120,105 @@ final class ExpiredTable {
         List<VersionRow> due = new ArrayList<>();
         List<VersionId> markers = new ArrayList<>();
         for (Expiring each : command.versions()) {
-            asJudged(tx, each.due()).ifPresent(version -> {
+            findIfUnchanged(tx, each.due()).ifPresent(version -> {
                 due.add(version);
                 markers.add(each.marker());
             });
         }
         ExpiryBrake brake = new ExpiryBrake(tx, command);
-        Transaction by = tx.by(new Origin("policy " + command.rule().policy(), Origin.Way.RULE));
+        Transaction by = tx.withOrigin(new Origin("policy " + command.rule().policy(), Origin.Way.RULE));
         long batch = 0;
         int expired = 0;
         while (expired < due.size() && brake.allows(due.get(expired))) {
-            batch = expired == 0 ? GarbageTable.noteExpired(tx, tx.after(command.kept())) : batch;
+            batch = expired == 0 ? GarbageTable.noteExpired(tx, tx.timeAfter(command.kept())) : batch;
             expire(by, due.get(expired), markers.get(expired), batch, command);
             brake.count(due.get(expired));
             expired++;
         }
         brake.store(batch, expired < due.size());
         if (expired > 0 && keeper.isPresent()) {
-            ChangeTable.keepCopy(tx, keeper.get());
+            ChangeTable.freezeReplica(tx, keeper.get());
         }
         return new Outcome.Expired(expired, due.size() - expired);
     }
 
-    private static Optional<VersionRow> asJudged(Transaction tx, Due due) {
-        Optional<VersionRow> current = VersionTable.narrow(tx.file(), due.key(), null);
+    private static Optional<VersionRow> findIfUnchanged(Transaction tx, Due due) {
+        Optional<VersionRow> current = VersionTable.findRow(tx.file(), due.key(), null);
         Optional<VersionRow> found = due.place() > 1
-                ? FormerTable.find(tx.file(), due.key(), due.version())
-                        .filter(version -> isBehind(tx.file(), version, due.place(), current.isPresent()))
-                : current.or(() -> FormerTable.alone(tx.file(), due.key()));
-        return found.filter(version -> version.is(due.version()) || version.version().equals(due.version()))
+                ? NoncurrentTable.find(tx.file(), due.key(), due.version())
+                        .filter(version -> hasEnoughNewerVersions(tx.file(), version, due.place(), current.isPresent()))
+                : current.or(() -> NoncurrentTable.findSoleMarker(tx.file(), due.key()));
+        return found.filter(version -> version.hasId(due.version()) || version.version().equals(due.version()))
                 // A locked version may be hidden by a delete marker, as by a user's delete, but it stays.
-                .filter(version -> !version.value().lock().holds(tx)
-                        || version.current() && tx.header().versioning != Versioning.OFF)
+                .filter(version -> !version.value().lock().isInForce(tx)
+                        || version.isCurrent() && tx.header().versioning != Versioning.OFF)
                 .filter(version -> Optional.ofNullable(version.touched()).map(Instant::ofEpochMilli)
                         .equals(due.touched()));
     }
 
     /** Returns whether a version still has as many newer versions as at its evaluation, counting up to a thousand. */
-    private static boolean isBehind(Database file, VersionRow version, long place, boolean current) {
-        long newer = Math.min(place - 1, FAR_BACK) - (current ? 1 : 0);
+    private static boolean hasEnoughNewerVersions(Database file, VersionRow version, long place, boolean current) {
+        long newer = Math.min(place - 1, MAX_NEWER_VERSIONS_COUNTED) - (current ? 1 : 0);
         return newer <= 0 || file.one("SELECT 1 FROM former WHERE key=? AND stamp>? LIMIT 1 OFFSET ?",
-                row -> row.number(1), version.utf8(), version.value().stamp(), newer - 1).isPresent();
+                row -> row.number(1), version.keyBytes(), version.value().stamp(), newer - 1).isPresent();
     }
 
     private static void expire(Transaction tx, VersionRow version, VersionId marker, long batch,
             ExpireVersions command) {
         // A planned move is abandoned to save a useless upload. A move in progress continues.
         IntentTable.latest(tx.file(), version.version()).filter(intent -> intent.state() instanceof Planned
-                && !(intent.movement() instanceof Intent.Movement.Tier tier && tier.copies()))
+                && !(intent.movement() instanceof Intent.Movement.Tier tier && tier.makesProtectionCopy()))
                 .ifPresent(intent -> IntentTable.store(tx,
-                        IntentCommands.at(intent, new Abandoned("the object expired by rule "
+                        IntentCommands.withState(intent, new Abandoned("the object expired by rule "
                                 + command.rule().rule() + " of policy " + command.rule().policy()))));
-        if (!version.current() || tx.header().versioning == Versioning.OFF) {
+        if (!version.isCurrent() || tx.header().versioning == Versioning.OFF) {
             setAside(tx, version, batch, Kind.VERSION);
-            tx.record(Change.Kind.DELETE, version);
+            tx.recordChange(Change.Kind.DELETE, version);
             return;
         }
-        FormerTable.makeWay(tx, version.key(), Optional.of(version), gone -> {
-            HistoryLog.replaced(tx, gone);
+        NoncurrentTable.supersede(tx, version.key(), Optional.of(version), gone -> {
+            HistoryLog.logOverwrite(tx, gone);
             setAside(tx, gone, batch, Kind.REPLACED);
         });
-        VersionRow placed = FormerTable.mark(tx, version.key(), marker);
-        tx.record(Change.Kind.MARKER, placed, Optional.of(version));
-        placed.sized(version.size()).on(new Shelf.Expired(batch, Kind.MARKER)).insert(tx);
+        VersionRow placed = NoncurrentTable.addDeleteMarker(tx, version.key(), marker);
+        tx.recordChange(Change.Kind.MARKER, placed, Optional.of(version));
+        placed.withSize(version.size()).inTable(new RowTable.Expired(batch, Kind.MARKER)).insert(tx);
     }
 
     private static void setAside(Transaction tx, VersionRow version, long batch, Kind kind) {
         version.delete(tx);
-        version.on(new Shelf.Expired(batch, kind)).insert(tx);
+        version.inTable(new RowTable.Expired(batch, kind)).insert(tx);
     }
 
     /** Sets aside versions that the primary does not have, for an operator to resolve. */
-    static void leaveBehind(Transaction tx, List<VersionRow> versions) {
-        long batch = GarbageTable.noteExpired(tx, tx.after(Section.LEFT_BEHIND));
+    static void setAsideDivergent(Transaction tx, List<VersionRow> versions) {
+        long batch = GarbageTable.noteExpired(tx, tx.timeAfter(Section.DIVERGENT_RETENTION));
         versions.forEach(version -> setAside(tx, version, batch, Kind.VERSION));
-        ExpiryBrake.note(tx, batch, versions);
+        ExpiryBrake.recordDivergentBatch(tx, batch, versions);
     }
 
     /**
      * Deletes divergent versions that an operator has discarded. A batch's garbage note is deleted with its last
      * version.
      */
-    static Outcome dropLeftBehind(Transaction tx, DropLeftBehind command) {
+    static Outcome deleteDivergent(Transaction tx, DropLeftBehind command) {
         int locked = 0;
         for (VersionId id : command.versions()) {
             Optional<VersionRow> left = tx.file().one(
-                    NARROW + "JOIN expiry e ON e.id=v.batch WHERE v.version=? AND e." + ExpiryBrake.IS_LEFT,
+                    SELECT_ROW + "JOIN expiry e ON e.id=v.batch WHERE v.version=? AND e." + ExpiryBrake.IS_DIVERGENT,
                     ExpiredTable::read, Ids.raw(id));
-            if (left.isPresent() && !command.taken() && left.get().value().lock().holds(tx)) {
+            if (left.isPresent() && !command.taken() && left.get().value().lock().isInForce(tx)) {
                 locked++;
                 continue;
             }
             left.ifPresent(version -> {
-                long batch = shelf(version).batch();
+                long batch = expiredTableOf(version).batch();
                 VersionTable.remove(tx, version, command.graces());
-                ExpiryBrake.leave(tx, batch, /* current= */ false, version.size());
+                ExpiryBrake.subtractVersion(tx, batch, /* current= */ false, version.size());
                 if (tx.file().one("SELECT 1 FROM expired WHERE batch=? LIMIT 1", row -> true, batch)
                         .isEmpty()) {
-                    ExpiryBrake.forget(tx, batch);
-                    GarbageTable.forget(tx, batch);
+                    ExpiryBrake.deleteBatch(tx, batch);
+                    GarbageTable.deleteNote(tx, batch);
                 }
             });
         }
@@ -228,51 +228,51 @@ final class ExpiredTable {
     /** Permanently deletes expired versions. Delete markers stay, because they hide ordinary noncurrent versions. */
     static Outcome drop(Transaction tx, DropExpired command) {
         for (VersionId id : command.versions()) {
-            tx.file().one(NARROW + "JOIN expiry e ON e.id=v.batch WHERE v.version=? AND v.marked<>1 AND NOT (e."
-                    + ExpiryBrake.IS_LEFT + ")", ExpiredTable::read, Ids.raw(id))
+            tx.file().one(SELECT_ROW + "JOIN expiry e ON e.id=v.batch WHERE v.version=? AND v.marked<>1 AND NOT (e."
+                    + ExpiryBrake.IS_DIVERGENT + ")", ExpiredTable::read, Ids.raw(id))
                     .ifPresent(version -> VersionTable.remove(tx, version, command.graces()));
         }
         return new Outcome.Done();
     }
 
-    static Aside aside(Database file) {
+    static Aside totals(Database file) {
         return file.one("SELECT count(*), coalesce(sum(v.size),0) FROM expired v JOIN expiry e ON e.id=v.batch"
-                + " WHERE v.marked<>1 AND NOT (e." + ExpiryBrake.IS_LEFT + ")",
+                + " WHERE v.marked<>1 AND NOT (e." + ExpiryBrake.IS_DIVERGENT + ")",
                 row -> new Aside(row.number(1), row.number(2))).orElseThrow();
     }
 
     /** Restores a set-aside version as noncurrent, because the other site has it. */
-    static Optional<VersionRow> takeBack(Transaction tx, ObjectKey key, VersionId version) {
+    static Optional<VersionRow> restoreAsNoncurrent(Transaction tx, ObjectKey key, VersionId version) {
         Optional<VersionRow> aside = find(tx.file(), key, version);
         aside.ifPresent(row -> {
             row.delete(tx);
-            ExpiryBrake.leave(tx, shelf(row).batch(), /* current= */ false, row.size());
-            HistoryBatches.leave(tx, shelf(row).batch(), row.size());
-            row.on(Shelf.FORMER).insert(tx);
+            ExpiryBrake.subtractVersion(tx, expiredTableOf(row).batch(), /* current= */ false, row.size());
+            HistoryBatches.subtractVersion(tx, expiredTableOf(row).batch(), row.size());
+            row.inTable(RowTable.FORMER).insert(tx);
         });
-        return aside.map(row -> row.on(Shelf.FORMER));
+        return aside.map(row -> row.inTable(RowTable.FORMER));
     }
 
     /** Makes all expired versions due for deletion, since nothing can be restored into a deleted bucket. */
-    static void endAll(Transaction tx) {
+    static void makeAllDue(Transaction tx) {
         for (long batch : ExpiryBrake.batches(tx.file())) {
-            GarbageTable.end(tx, new GarbageNote.ExpiredVersions(batch, tx.instant()));
+            GarbageTable.makeDue(tx, new GarbageNote.ExpiredVersions(batch, tx.instant()));
         }
     }
 
     /** Permanently deletes the rest of a batch whose recovery period has ended. */
-    static Outcome remove(Transaction tx, RemoveExpired command) {
-        if (GarbageTable.isThere(tx.file(), command.note()) && !HistoryBatches.stays(tx, command.note())) {
+    static Outcome purgeBatch(Transaction tx, RemoveExpired command) {
+        if (GarbageTable.exists(tx.file(), command.note()) && !HistoryBatches.retainIfNeeded(tx, command.note())) {
             for (VersionRow version : ofBatch(tx.file(), command.note())) {
-                if (shelf(version).marked()) {
+                if (expiredTableOf(version).representsMarker()) {
                     version.delete(tx);
                 } else {
                     VersionTable.remove(tx, version, command.graces());
                 }
             }
-            ExpiryBrake.forget(tx, command.note());
+            ExpiryBrake.deleteBatch(tx, command.note());
             long _ = HistoryLog.trim(tx);
-            GarbageTable.forget(tx, command.note());
+            GarbageTable.deleteNote(tx, command.note());
         }
         return new Outcome.Done();
     }
@@ -281,18 +281,18 @@ final class ExpiredTable {
      * Restores expired versions: delete markers first, then newest first, so that a key's newest version becomes
      * current.
      */
-    static Outcome bringBack(Transaction tx, BringBack command) {
+    static Outcome restore(Transaction tx, BringBack command) {
         List<VersionRow> wanted = new ArrayList<>();
         for (VersionId version : command.versions()) {
-            tx.file().one(NARROW + "WHERE v.version=?", ExpiredTable::read, Ids.raw(version)).ifPresent(wanted::add);
+            tx.file().one(SELECT_ROW + "WHERE v.version=?", ExpiredTable::read, Ids.raw(version)).ifPresent(wanted::add);
         }
-        wanted.sort(Comparator.comparing((VersionRow version) -> !shelf(version).marked())
+        wanted.sort(Comparator.comparing((VersionRow version) -> !expiredTableOf(version).representsMarker())
                 .thenComparing(Comparator.comparingLong((VersionRow each) -> each.value().stamp()).reversed()));
         List<VersionId> back = new ArrayList<>();
         for (VersionRow version : wanted) {
-            if (shelf(version).marked() ? unmark(tx, version, command) : bringBack(tx, version, command)) {
+            if (expiredTableOf(version).representsMarker() ? removeExpiryMarker(tx, version, command) : restore(tx, version, command)) {
                 version.delete(tx);
-                leave(tx, version);
+                uncountFromBrake(tx, version);
                 back.add(version.version());
             }
         }
@@ -300,76 +300,76 @@ final class ExpiredTable {
     }
 
     /** Removes a version from the expiry brake's counts. */
-    private static void leave(Transaction tx, VersionRow version) {
-        if (shelf(version).kind() != Kind.REPLACED) {
-            ExpiryBrake.leave(tx, shelf(version).batch(),
-                    shelf(version).marked() || tx.header().versioning == Versioning.OFF, version.size());
+    private static void uncountFromBrake(Transaction tx, VersionRow version) {
+        if (expiredTableOf(version).kind() != Kind.REPLACED) {
+            ExpiryBrake.subtractVersion(tx, expiredTableOf(version).batch(),
+                    expiredTableOf(version).representsMarker() || tx.header().versioning == Versioning.OFF, version.size());
         }
     }
 
     /** Removes the marker that the expiry has made, if it is still the latest of its key. */
-    private static boolean unmark(Transaction tx, VersionRow noted, BringBack command) {
-        Optional<VersionRow> latest = VersionTable.narrow(tx.file(), noted.key(), null).isPresent()
+    private static boolean removeExpiryMarker(Transaction tx, VersionRow noted, BringBack command) {
+        Optional<VersionRow> latest = VersionTable.findRow(tx.file(), noted.key(), null).isPresent()
                 ? Optional.empty()
-                : FormerTable.latest(tx.file(), noted.key()).filter(found -> found.version().equals(noted.version()));
+                : NoncurrentTable.latest(tx.file(), noted.key()).filter(found -> found.version().equals(noted.version()));
         latest.ifPresent(marker -> {
             marker.delete(tx);
-            tx.record(Change.Kind.DELETE, marker);
-            FormerTable.bringBack(tx, marker.key());
-            VersionTable.narrow(tx.file(), marker.key(), null).ifPresent(
-                    object -> Exemptions.update(tx, object.staying(tx, command.stays())));
+            tx.recordChange(Change.Kind.DELETE, marker);
+            NoncurrentTable.promoteLatest(tx, marker.key());
+            VersionTable.findRow(tx.file(), marker.key(), null).ifPresent(
+                    object -> Exemptions.update(tx, object.withExemption(tx, command.stays())));
         });
         return latest.isPresent();
     }
 
-    private static boolean bringBack(Transaction tx, VersionRow version, BringBack command) {
-        Optional<VersionRow> current = VersionTable.narrow(tx.file(), version.key(), null);
+    private static boolean restore(Transaction tx, VersionRow version, BringBack command) {
+        Optional<VersionRow> current = VersionTable.findRow(tx.file(), version.key(), null);
         boolean taken = !version.value().named() && (current.filter(found -> !found.value().named()).isPresent()
-                || FormerTable.find(tx.file(), version.key(), VersionId.NULL).isPresent());
+                || NoncurrentTable.find(tx.file(), version.key(), VersionId.NULL).isPresent());
         if (taken) {
             return false;
         }
-        version.staying(tx, command.stays()).on(Shelf.FORMER).insert(tx);
+        version.withExemption(tx, command.stays()).inTable(RowTable.FORMER).insert(tx);
         if (current.isEmpty() || current.get().value().stamp() < version.value().stamp()) {
-            current.ifPresent(older -> FormerTable.move(tx, older));
-            FormerTable.bringBack(tx, version.key());
+            current.ifPresent(older -> NoncurrentTable.toggleCurrent(tx, older));
+            NoncurrentTable.promoteLatest(tx, version.key());
         }
-        tx.record(version.isMarker() ? Change.Kind.MARKER : Change.Kind.PUT, version);
+        tx.recordChange(version.isMarker() ? Change.Kind.MARKER : Change.Kind.PUT, version);
         return true;
     }
 
     static List<VersionRow> ofBatch(Database file, long batch) {
-        return file.all(NARROW + "WHERE v.batch=?", ExpiredTable::read, batch);
+        return file.all(SELECT_ROW + "WHERE v.batch=?", ExpiredTable::read, batch);
     }
 
     /** Lists expired versions with keys from {@code low}, inclusive, to {@code high}, exclusive. */
     static List<VersionRow> range(Database file, byte[] low, byte[] high) {
-        return file.all(NARROW + "WHERE v.key>=? AND v.key<? AND v.marked<>1", ExpiredTable::read, low, high);
+        return file.all(SELECT_ROW + "WHERE v.key>=? AND v.key<? AND v.marked<>1", ExpiredTable::read, low, high);
     }
 
     /** The versions of a key that rules have expired after a time. */
     static List<VersionId> expiredAfter(Database file, byte[] key, long time) {
         return file.all("SELECT v.version FROM expired v JOIN expiry e ON e.id=v.batch WHERE v.key=? AND v.marked<>1"
-                + " AND e.time>? AND NOT (e." + ExpiryBrake.IS_LEFT + ")", row -> Ids.version(row.bytes(1)), key, time);
+                + " AND e.time>? AND NOT (e." + ExpiryBrake.IS_DIVERGENT + ")", row -> Ids.version(row.bytes(1)), key, time);
     }
 
     /** Returns when a rule expired a version, if one did. */
     static Optional<Long> timeOfExpiry(Database file, VersionRow version) {
-        return version.shelf() instanceof Shelf.Expired(long batch, var _)
+        return version.table() instanceof RowTable.Expired(long batch, var _)
                 ? file.one("SELECT time FROM expiry WHERE id=?", row -> row.number(1), batch)
                 : Optional.empty();
     }
 
     /** Removes the row of a version that comes back. */
-    static void takeOut(Transaction tx, VersionRow version) {
+    static void removeRestoredRow(Transaction tx, VersionRow version) {
         version.delete(tx);
-        leave(tx, version);
-        HistoryBatches.leave(tx, shelf(version).batch(), version.size());
+        uncountFromBrake(tx, version);
+        HistoryBatches.subtractVersion(tx, expiredTableOf(version).batch(), version.size());
     }
 
     /** Lists non-empty expired versions after an ID, in ID order. */
-    static List<VersionRow> behind(Database file, byte[] version, int limit) {
-        return file.all(NARROW + "WHERE v.version>? AND v.size>0 AND v.marked<>1 ORDER BY v.version LIMIT ?",
+    static List<VersionRow> listAfter(Database file, byte[] version, int limit) {
+        return file.all(SELECT_ROW + "WHERE v.version>? AND v.size>0 AND v.marked<>1 ORDER BY v.version LIMIT ?",
                 ExpiredTable::read, version, limit);
     }
 }

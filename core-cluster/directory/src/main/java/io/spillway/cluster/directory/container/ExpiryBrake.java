@@ -25,16 +25,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExpiryBrake {
     /** The pseudo rule name of divergent versions. */
-    private static final String LEFT = "left behind";
+    private static final String DIVERGENT_RULE = "left behind";
     /** An SQL condition that matches the {@code expiry} rows of divergent versions. */
-    static final String IS_LEFT = "policy='" + Section.SITE + "' AND rule IN ('" + LEFT + "','" + Section.LEFT_EARLIER
+    static final String IS_DIVERGENT = "policy='" + Section.SITE + "' AND rule IN ('" + DIVERGENT_RULE + "','" + Section.EARLIER_DIVERGENCE_RULE
             + "')";
-    private static final String EXPIRY = "SELECT id, time, until, policy, rule, current, old, bytes, crc FROM expiry ";
-    private static final String HELD = "SELECT policy, number, held, lifted, crc FROM brake ";
+    private static final String SELECT_EXPIRY = "SELECT id, time, until, policy, rule, current, old, bytes, crc FROM expiry ";
+    private static final String SELECT_BRAKE = "SELECT policy, number, held, lifted, crc FROM brake ";
 
     private final ExpireVersions command;
     private final Transaction tx;
-    private final Optional<Stored> stored;
+    private final Optional<BrakeRow> stored;
     private final long before;
     private final long currentLeft;
     private final long oldLeft;
@@ -44,11 +44,11 @@ final class ExpiryBrake {
     private long bytes;
 
     ExpiryBrake(Transaction tx, ExpireVersions command) {
-        Sums lately = lately(tx, command.kept());
+        Sums lately = recentExpiries(tx, command.kept());
         this.tx = tx;
         this.command = command;
-        stored = stored(tx.file(), command.rule().policy())
-                .filter(row -> row.held.version() == command.rule().version());
+        stored = findBrake(tx.file(), command.rule().policy())
+                .filter(row -> row.heldPolicies.version() == command.rule().version());
         before = lately.current + lately.old;
         Header header = tx.header();
         int part = command.rule().brake();
@@ -63,14 +63,14 @@ final class ExpiryBrake {
         if (stored.filter(row -> row.lifted == null || row.lifted > tx.date().toEpochMilli()).isPresent()) {
             return stored.get().lifted != null;
         }
-        return before + current + old < Expiry.ALWAYS
-                || (version.current() ? current < currentLeft : old < oldLeft)
+        return before + current + old < Expiry.BRAKE_EXEMPT_OBJECTS
+                || (version.isCurrent() ? current < currentLeft : old < oldLeft)
                         && bytes + version.size() <= bytesLeft;
     }
 
     void count(VersionRow version) {
-        current += version.current() ? 1 : 0;
-        old += version.current() ? 0 : 1;
+        current += version.isCurrent() ? 1 : 0;
+        old += version.isCurrent() ? 0 : 1;
         bytes += version.size();
     }
 
@@ -82,7 +82,7 @@ final class ExpiryBrake {
                     command.rule().rule(), current, old, bytes);
         }
         if (waits && stored.filter(row -> row.lifted == null).isEmpty()) {
-            new Stored(new Held(command.rule().policy(), command.rule().version(), tx.date()), null).store(tx);
+            new BrakeRow(new Held(command.rule().policy(), command.rule().version(), tx.date()), null).store(tx);
         }
     }
 
@@ -92,34 +92,34 @@ final class ExpiryBrake {
      * Sums the recent expiries. The garbage note's elapsed time counts too, so that setting the clock ahead cannot age
      * them out.
      */
-    private static Sums lately(Transaction tx, Duration kept) {
+    private static Sums recentExpiries(Transaction tx, Duration kept) {
         return tx.file().one("SELECT coalesce(sum(current),0), coalesce(sum(old),0), coalesce(sum(bytes),0)"
-                + " FROM expiry e JOIN garbage g ON g.id=e.id WHERE (e.time>? OR g.ends>?) AND NOT (e." + IS_LEFT + ")",
+                + " FROM expiry e JOIN garbage g ON g.id=e.id WHERE (e.time>? OR g.ends>?) AND NOT (e." + IS_DIVERGENT + ")",
                 row -> new Sums(row.number(1), row.number(2), row.number(3)),
-                tx.date().minus(Expiry.BRAKED).toEpochMilli(),
-                tx.passed() + kept.minus(Expiry.BRAKED).toMillis()).orElseThrow();
+                tx.date().minus(Expiry.BRAKE_WINDOW).toEpochMilli(),
+                tx.safeTime() + kept.minus(Expiry.BRAKE_WINDOW).toMillis()).orElseThrow();
     }
 
     /** Records a batch of divergent versions, which do not count against any policy. */
-    static void note(Transaction tx, long batch, List<VersionRow> versions) {
+    static void recordDivergentBatch(Transaction tx, long batch, List<VersionRow> versions) {
         tx.file().updateChecked("INSERT INTO expiry VALUES (?,?,?,?,?,?,?,?,?)", batch,
-                tx.date().toEpochMilli(), tx.date().plus(Section.LEFT_BEHIND).toEpochMilli(), Section.SITE,
-                LEFT, 0, versions.size(),
+                tx.date().toEpochMilli(), tx.date().plus(Section.DIVERGENT_RETENTION).toEpochMilli(), Section.SITE,
+                DIVERGENT_RULE, 0, versions.size(),
                 versions.stream().mapToLong(VersionRow::size).sum());
     }
 
     /** Subtracts one version from its batch's counts. */
-    static void leave(Transaction tx, long id, boolean current, long bytes) {
-        tx.file().one(EXPIRY + "WHERE id=?", Batch::read, id)
+    static void subtractVersion(Transaction tx, long id, boolean current, long bytes) {
+        tx.file().one(SELECT_EXPIRY + "WHERE id=?", Batch::read, id)
                 .ifPresent(batch -> new Batch(id, batch.time, batch.until, batch.policy, batch.rule,
                         batch.current - (current ? 1 : 0), batch.old - (current ? 0 : 1), batch.bytes - bytes)
                         .store(tx));
     }
 
     /** Marks all existing divergent versions as belonging to an earlier failover. */
-    static void endChoice(Transaction tx) {
-        tx.file().all(EXPIRY + "WHERE " + IS_LEFT, Batch::read)
-                .forEach(batch -> new Batch(batch.id, batch.time, batch.until, batch.policy, Section.LEFT_EARLIER,
+    static void markEarlierDivergence(Transaction tx) {
+        tx.file().all(SELECT_EXPIRY + "WHERE " + IS_DIVERGENT, Batch::read)
+                .forEach(batch -> new Batch(batch.id, batch.time, batch.until, batch.policy, Section.EARLIER_DIVERGENCE_RULE,
                         batch.current, batch.old, batch.bytes).store(tx));
     }
 
@@ -127,10 +127,10 @@ final class ExpiryBrake {
     private record Batch(long id, long time, long until, String policy, String rule, long current, long old,
             long bytes) {
         static Batch read(Row row) throws SQLException {
-            row.begin();
+            row.startChecksum();
             Batch batch = new Batch(row.number(1), row.number(2), row.number(3), row.text(4), row.text(5),
                     row.number(6), row.number(7), row.number(8));
-            row.require("expiry", 9);
+            row.verifyChecksum("expiry", 9);
             return batch;
         }
 
@@ -141,8 +141,8 @@ final class ExpiryBrake {
     }
 
     /** Counts the divergent versions that failovers have set aside. */
-    static long countLeftBehind(Database file) {
-        return file.one("SELECT coalesce(sum(old),0) FROM expiry WHERE " + IS_LEFT, row -> row.number(1)).orElse(0L);
+    static long countDivergent(Database file) {
+        return file.one("SELECT coalesce(sum(old),0) FROM expiry WHERE " + IS_DIVERGENT, row -> row.number(1)).orElse(0L);
     }
 
     static boolean isOfRule(Database file, long batch) {
@@ -153,7 +153,7 @@ final class ExpiryBrake {
         return file.all("SELECT id FROM expiry", row -> row.number(1));
     }
 
-    static void forget(Transaction tx, long id) {
+    static void deleteBatch(Transaction tx, long id) {
         tx.file().update("DELETE FROM expiry WHERE id=?", id);
     }
 
@@ -162,33 +162,33 @@ final class ExpiryBrake {
      *
      * @param lifted until when an operator has released the brake; null while it is engaged
      */
-    private record Stored(Held held, @Nullable Long lifted) {
-        static Stored read(Row row) throws SQLException {
-            row.begin();
+    private record BrakeRow(Held heldPolicies, @Nullable Long lifted) {
+        static BrakeRow read(Row row) throws SQLException {
+            row.startChecksum();
             Held held = new Held(row.text(1), row.number(2), Instant.ofEpochMilli(row.number(3)));
             Long lifted = row.numberOrNull(4);
-            row.require("brake", 5);
-            return new Stored(held, lifted);
+            row.verifyChecksum("brake", 5);
+            return new BrakeRow(held, lifted);
         }
 
         void store(Transaction tx) {
-            tx.file().updateChecked("REPLACE INTO brake VALUES (?,?,?,?,?)", held.policy(), held.version(),
-                    held.since().toEpochMilli(), lifted);
+            tx.file().updateChecked("REPLACE INTO brake VALUES (?,?,?,?,?)", heldPolicies.policy(), heldPolicies.version(),
+                    heldPolicies.since().toEpochMilli(), lifted);
         }
     }
 
-    private static Optional<Stored> stored(Database file, String policy) {
-        return file.one(HELD + "WHERE policy=?", Stored::read, policy);
+    private static Optional<BrakeRow> findBrake(Database file, String policy) {
+        return file.one(SELECT_BRAKE + "WHERE policy=?", BrakeRow::read, policy);
     }
 
-    static List<Held> held(Database file) {
-        return file.all(HELD + "ORDER BY policy", Stored::read).stream().filter(row -> row.lifted == null).map(
-                Stored::held).toList();
+    static List<Held> heldPolicies(Database file) {
+        return file.all(SELECT_BRAKE + "ORDER BY policy", BrakeRow::read).stream().filter(row -> row.lifted == null).map(
+                BrakeRow::heldPolicies).toList();
     }
 
-    static Outcome allow(Transaction tx, AllowExpiry command) {
+    static Outcome release(Transaction tx, AllowExpiry command) {
         long until = tx.date().plus(command.time()).toEpochMilli();
-        held(tx.file()).forEach(held -> new Stored(held, until).store(tx));
+        heldPolicies(tx.file()).forEach(held -> new BrakeRow(held, until).store(tx));
         return new Outcome.Done();
     }
 }

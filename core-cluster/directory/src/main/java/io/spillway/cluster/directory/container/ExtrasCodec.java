@@ -24,12 +24,12 @@ final class ExtrasCodec {
      * These strings are stored as their index, so changing the list needs a format level. System headers stay verbatim
      * because queries search for them.
      */
-    private static final List<String> WORDS = List.of("content-type", "application/octet-stream",
+    private static final List<String> DICTIONARY = List.of("content-type", "application/octet-stream",
             "application/x-directory", "text/plain", "mtime", "atime", "mode", "uid", "gid", "file-mtime", "file-atime",
             "file-permissions", "file-owner", "file-group", "link-target", "100644", "100755", "40755", "FULL_OBJECT",
             "CRC32", "CRC32C", "CRC64NVME");
-    private static final Map<String, Integer> POSITIONS = WORDS.stream()
-            .collect(Collectors.toMap(word -> word, WORDS::indexOf));
+    private static final Map<String, Integer> POSITIONS = DICTIONARY.stream()
+            .collect(Collectors.toMap(word -> word, DICTIONARY::indexOf));
 
     private ExtrasCodec() {}
 
@@ -104,7 +104,7 @@ final class ExtrasCodec {
     private static String readText(ByteBuffer in) {
         int length = (int) readNumber(in);
         if (length < 0) {
-            return WORDS.get(-1 - length);
+            return DICTIONARY.get(-1 - length);
         }
         byte[] utf8 = new byte[length];
         in.get(utf8);

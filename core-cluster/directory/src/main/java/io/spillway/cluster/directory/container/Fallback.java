@@ -8,9 +8,9 @@ import java.util.Optional;
 import io.spillway.cluster.api.history.ProtectionQueue.Standing;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VersionId;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.directory.container.VersionRow.Placement;
-import io.spillway.cluster.directory.container.VersionRow.Shelf;
+import io.spillway.cluster.directory.container.VersionRow.RowTable;
 
 /**
  * Makes the most of a restored file that names writes whose data never reached the target. A key whose current version is lost returns to
@@ -19,15 +19,15 @@ import io.spillway.cluster.directory.container.VersionRow.Shelf;
  */
 final class Fallback {
     /** How long a version is retained if its volumes are missing at a restore, in case they return. */
-    private static final long VOLUMES_MAY_RETURN = Duration.ofDays(30).toMillis();
+    private static final long MISSING_VOLUME_GRACE_MILLIS = Duration.ofDays(30).toMillis();
     /** A delete this shortly before a write to its key counts as a part of the overwrite. */
-    private static final long REPLACING = Duration.ofMinutes(10).toMillis();
-    private static final int PAGE = 500;
+    private static final long OVERWRITE_WINDOW_MILLIS = Duration.ofMinutes(10).toMillis();
+    private static final int PAGE_SIZE = 500;
 
     private final Transaction tx;
-    private final VolumesAtHand volumes;
+    private final AvailableVolumes volumes;
 
-    private Fallback(Transaction tx, VolumesAtHand volumes) {
+    private Fallback(Transaction tx, AvailableVolumes volumes) {
         this.tx = tx;
         this.volumes = volumes;
     }
@@ -38,9 +38,9 @@ final class Fallback {
      * @param made when the backup was made
      * @param now the time of the restore
      */
-    static Optional<Rebuilt.Protected> apply(Transaction restore, VolumesAtHand volumes, Instant made,
+    static Optional<RebuildResult.Protected> apply(Transaction restore, AvailableVolumes volumes, Instant made,
             Instant now) {
-        Transaction tx = restore.by(HistoryLog.ROLLBACK);
+        Transaction tx = restore.withOrigin(HistoryLog.ROLLBACK);
         ProtectionRow protection = ProtectionRow.of(tx);
         if (protection.target() == null) {
             return Optional.empty();
@@ -50,27 +50,27 @@ final class Fallback {
                 ? HistoryLog.lastTimeUpTo(tx.file(), now.toEpochMilli())
                         .orElse(protection.since() <= now.toEpochMilli() ? protection.since() : 0)
                 : made.toEpochMilli();
-        long point = Math.min(covered, UnprotectedTable.oldest(tx.file()).orElse(Long.MAX_VALUE) - 1);
-        protection.published(null, null).store(tx);
+        long point = Math.min(covered, UnprotectedTable.oldestWaitingTime(tx.file()).orElse(Long.MAX_VALUE) - 1);
+        protection.withRecoveryPoint(null, null).store(tx);
         var fallback = new Fallback(tx, volumes);
         long first = fallback.markLost();
         long keys = 0;
         for (ObjectKey key : HistoryLog.keysSince(tx.file(), first)) {
             keys += fallback.fallBack(key, first, protection.since()) ? 1 : 0;
         }
-        HistoryBatches.noteLeftBehind(tx, volumes);
-        return Optional.of(new Rebuilt.Protected(
+        HistoryBatches.markMissingBatches(tx, volumes);
+        return Optional.of(new RebuildResult.Protected(
                 Optional.of(Instant.ofEpochMilli(point)).filter(_ -> point > 0 && protection.seed() == null), keys));
     }
 
     private boolean isLost(VersionRow row) {
-        return row.value().placement() == Placement.LOCAL && ContainerRefit.isLost(tx.file(), row.raw(), volumes);
+        return row.value().placement() == Placement.LOCAL && ContainerRestore.isLost(tx.file(), row.rawId(), volumes);
     }
 
     /** Returns the time of the first write that is lost, apart from those before the protection. */
     private long markLost() {
         long first = Long.MAX_VALUE;
-        List<UnprotectedTable.Entry> page = UnprotectedTable.page(tx.file(), Standing.WAITING, 0, new byte[0], PAGE);
+        List<UnprotectedTable.Entry> page = UnprotectedTable.page(tx.file(), Standing.WAITING, 0, new byte[0], PAGE_SIZE);
         while (!page.isEmpty()) {
             for (UnprotectedTable.Entry entry : page) {
                 if (entry.row(tx.file()).filter(this::isLost).isPresent()) {
@@ -79,25 +79,25 @@ final class Fallback {
                 }
             }
             page = UnprotectedTable.page(tx.file(), Standing.WAITING, page.getLast().time(), page.getLast().version(),
-                    PAGE);
+                    PAGE_SIZE);
         }
         return first;
     }
 
     private boolean fallBack(ObjectKey key, long first, long since) {
-        Optional<VersionRow> current = VersionTable.narrow(tx.file(), key, null);
+        Optional<VersionRow> current = VersionTable.findRow(tx.file(), key, null);
         if (current.isPresent() && !isLost(current.get())) {
             return false;
         }
-        long from = Math.max(since, first - 1 - (current.isPresent() ? REPLACING : 0));
+        long from = Math.max(since, first - 1 - (current.isPresent() ? OVERWRITE_WINDOW_MILLIS : 0));
         Optional<KeyAsOf> earlier = HistoryLog.after(tx.file(), key.utf8(), from).reversed().stream()
                 .map(event -> event.time() - 1).distinct().map(moment -> KeyAsOf.of(tx.file(), key, moment, true))
                 .filter(state -> state.object().filter(row -> !isLost(row)).isPresent()).findFirst()
                 // It takes no version away from another key, and hides no locked one.
                 .filter(state -> !state.gone()
-                        && state.missing().stream().allMatch(row -> row.shelf() instanceof Shelf.Expired)
-                        && state.extra().stream().noneMatch(row -> row.value().lock().holds(tx)));
-        earlier.ifPresent(state -> Rollbacks.rollBack(tx, state, VersionId.NULL, VOLUMES_MAY_RETURN));
+                        && state.missing().stream().allMatch(row -> row.table() instanceof RowTable.Expired)
+                        && state.extra().stream().noneMatch(row -> row.value().lock().isInForce(tx)));
+        earlier.ifPresent(state -> Rollbacks.rollBack(tx, state, VersionId.NULL, MISSING_VOLUME_GRACE_MILLIS));
         return earlier.isPresent();
     }
 }

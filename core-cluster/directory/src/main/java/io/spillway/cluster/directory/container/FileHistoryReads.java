@@ -22,8 +22,8 @@ import io.spillway.cluster.directory.sqlite.Database;
 
 /** The part of {@link FileReads} that is about the history. A file below level 25 has none, but may have versions. */
 abstract class FileHistoryReads implements HistoryReads {
-    private static final int LISTED_AT_ONCE = 1000;
-    private static final int SKIPPED_AT_ONCE = 50;
+    private static final int MAX_KEYS_PER_PAGE = 1000;
+    private static final int KEY_FETCH_SIZE = 50;
 
     private final Database file;
 
@@ -41,7 +41,7 @@ abstract class FileHistoryReads implements HistoryReads {
         ProtectionRow row = ProtectionRow.load(file, header);
         boolean writing = header.state != Header.State.FOLLOWING;
         return new History.State(Duration.ofMillis(row.keep()),
-                Optional.of(Instant.ofEpochMilli(row.since())).filter(_ -> writing && row.keepAt(passed) > 0),
+                Optional.of(Instant.ofEpochMilli(row.since())).filter(_ -> writing && row.retentionAt(passed) > 0),
                 Optional.ofNullable(row.target()), header.versioning != Versioning.OFF, writing, header.current,
                 header.lastChange, (writing ? row : ProtectionRow.NONE).progress(file));
     }
@@ -61,14 +61,14 @@ abstract class FileHistoryReads implements HistoryReads {
         boolean logged = historyState(passed).covers(moment);
         byte[] low = Ids.utf8(prefix);
         List<byte[]> keys = KeyAsOf.keys(file, logged ? List.of("history") : tables(),
-                after.map(key -> Ids.next(key.utf8())).orElse(low), Ids.behind(low).orElse(KeyRange.BEHIND_ALL),
+                after.map(key -> Ids.successor(key.utf8())).orElse(low), Ids.prefixEnd(low).orElse(KeyRange.AFTER_ALL_KEYS),
                 History.MAX_KEYS);
         var time = new Transaction(file, Header.load(file), now, passed, now, Origin.APPLIANCE);
         List<Step> steps = new ArrayList<>();
         for (byte[] key : keys) {
             KeyAsOf state = KeyAsOf.of(file, Ids.key(key), moment.toEpochMilli(), logged);
-            state.action(row -> row.value().lock().holds(time))
-                    .map(action -> logged ? action : VersionGaps.guard(time, state, action, moment.toEpochMilli()))
+            state.action(row -> row.value().lock().isInForce(time))
+                    .map(action -> logged ? action : VersionGaps.guardRemoval(time, state, action, moment.toEpochMilli()))
                     .map(state::step).ifPresent(steps::add);
         }
         return new History.Steps(steps,
@@ -84,14 +84,14 @@ abstract class FileHistoryReads implements HistoryReads {
     @Override
     public History.Listing listAsOf(Instant moment, String folder, String after, long passed) {
         boolean logged = historyState(passed).covers(moment);
-        byte[] high = Ids.behind(Ids.utf8(folder)).orElse(KeyRange.BEHIND_ALL);
+        byte[] high = Ids.prefixEnd(Ids.utf8(folder)).orElse(KeyRange.AFTER_ALL_KEYS);
         List<History.Entry> entries = new ArrayList<>();
         String last = after;
-        for (int looked = 0; looked < LISTED_AT_ONCE;) {
+        for (int looked = 0; looked < MAX_KEYS_PER_PAGE;) {
             byte[] low = last.isEmpty()
                     ? Ids.utf8(folder)
-                    : isSubfolder(folder, last) ? Ids.behind(Ids.utf8(last)).orElse(high) : Ids.next(Ids.utf8(last));
-            List<byte[]> keys = KeyAsOf.keys(file, tables(), low, high, SKIPPED_AT_ONCE);
+                    : isSubfolder(folder, last) ? Ids.prefixEnd(Ids.utf8(last)).orElse(high) : Ids.successor(Ids.utf8(last));
+            List<byte[]> keys = KeyAsOf.keys(file, tables(), low, high, KEY_FETCH_SIZE);
             if (keys.isEmpty()) {
                 return new History.Listing(entries, Optional.empty());
             }
@@ -103,7 +103,7 @@ abstract class FileHistoryReads implements HistoryReads {
                 if (state.object().isPresent() && slash >= 0) {
                     last = key.substring(0, slash + 1);
                     entries.add(new History.Entry(last, Optional.empty(), Optional.empty(),
-                            logged && HistoryLog.anyUnder(file, Ids.utf8(last), moment.toEpochMilli())));
+                            logged && HistoryLog.hasEventsUnder(file, Ids.utf8(last), moment.toEpochMilli())));
                     break;
                 }
                 // A folder's marker object that did not exist must not hide the folder from the next look.

@@ -71,9 +71,9 @@ import io.spillway.policy.fact.Folder;
 /** The reads of one file; valid only inside the read transaction that {@link ContainerFile#read} opened. */
 final class FileReads extends FileHistoryReads implements ContainerReads {
     /** The allowance for a small bucket's metadata growth between two backups. */
-    private static final long COPY_GROWTH = 16 << 20;
+    private static final long BACKUP_GROWTH_BYTES = 16 << 20;
 
-    private static final int SEARCHED_AT_ONCE = 5000;
+    private static final int ROWS_PER_TRANSACTION = 5000;
 
     private final LoggedFile logged;
     private final Database file;
@@ -93,30 +93,30 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Optional<ObjectVersion> current(ObjectKey key) {
-        return VersionTable.current(file, key).map(this::named);
+        return VersionTable.current(file, key).map(this::withPublicId);
     }
 
     @Override
     public Optional<ObjectVersion> exact(ObjectKey key, VersionId version) {
-        return VersionTable.exact(file, key, version).map(this::named);
+        return VersionTable.exact(file, key, version).map(this::withPublicId);
     }
 
     @Override
     public Optional<ObjectVersion> kept(ObjectKey key, VersionId version) {
-        return VersionTable.wholeKept(file, key, version).map(this::named);
+        return VersionTable.findVersionAnywhere(file, key, version).map(this::withPublicId);
     }
 
-    private ObjectVersion named(ObjectVersion version) {
+    private ObjectVersion withPublicId(ObjectVersion version) {
         return versioning == Versioning.OFF || version.publicId().isPresent() ? version : version.asNull();
     }
 
     @Override
     public Optional<DeleteMarker> marker(ObjectKey key, Optional<VersionId> version) {
         return version.isPresent()
-                ? FormerTable.find(file, key, version.get()).filter(VersionRow::isMarker).map(VersionRow::marker)
-                : VersionTable.narrow(file, key, null).isPresent()
+                ? NoncurrentTable.find(file, key, version.get()).filter(VersionRow::isMarker).map(VersionRow::marker)
+                : VersionTable.findRow(file, key, null).isPresent()
                         ? Optional.empty()
-                        : FormerTable.latest(file, key).filter(VersionRow::isMarker).map(VersionRow::marker);
+                        : NoncurrentTable.latest(file, key).filter(VersionRow::isMarker).map(VersionRow::marker);
     }
 
     @Override
@@ -126,12 +126,12 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<Metachunk> metachunks(VersionId version, long offset, int limit) {
-        return MetachunkTable.from(file, Ids.raw(version), offset, limit);
+        return MetachunkTable.listFromOffset(file, Ids.raw(version), offset, limit);
     }
 
     @Override
     public List<Optional<Metachunk>> only(List<VersionId> versions) {
-        return MetachunkTable.only(file, versions);
+        return MetachunkTable.singleMetachunks(file, versions);
     }
 
     @Override
@@ -139,14 +139,14 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
         return kept(generation.key(), generation.version())
                 .filter(found -> found.head().size() == generation.length()
                         && found.digest().equals(generation.digest()))
-                .map(found -> MetachunkTable.whole(file, Ids.raw(generation.version()), found.metachunks()));
+                .map(found -> MetachunkTable.requireAll(file, Ids.raw(generation.version()), found.metachunks()));
     }
 
     @Override
     public ContainerQuota quota() {
         Header header = Header.load(file);
-        return new ContainerQuota(header.objects, header.heldBytes(), Optional.ofNullable(header.mostObjects),
-                Optional.ofNullable(header.mostBytes));
+        return new ContainerQuota(header.objects, header.quotaBytes(), Optional.ofNullable(header.maxObjects),
+                Optional.ofNullable(header.maxBytes));
     }
 
     @Override
@@ -201,12 +201,12 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Optional<Section> section(Section.Ask ask) {
-        return Sections.next(file, ask);
+        return SectionBuilder.next(file, ask);
     }
 
     @Override
     public Section.Standing streamed() {
-        return StreamRow.standing(file, Header.load(file));
+        return ReplicationProgressRow.progress(file, Header.load(file));
     }
 
     @Override
@@ -226,7 +226,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<LateSlot> late(Optional<LateSlot> after, int limit) {
-        return StreamRow.late(file, after, limit);
+        return ReplicationProgressRow.listLate(file, after, limit);
     }
 
     @Override
@@ -241,7 +241,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public boolean keepsCopy(String follower) {
-        return ChangeTable.keepsCopy(file, follower);
+        return ChangeTable.hasFrozenReplica(file, follower);
     }
 
     @Override
@@ -257,7 +257,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public boolean isUnread(String follower) {
-        return ChangeTable.isUnread(file, follower);
+        return ChangeTable.hasUnreadChanges(file, follower);
     }
 
     @Override
@@ -276,7 +276,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Usage miscount() {
-        return new Recount(logged).missing();
+        return new Recount(logged).computeCorrection();
     }
 
     @Override
@@ -305,7 +305,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
         }
         // Backups omit the file's inline objects, so the last backup gives a better estimate.
         return backups().stream().mapToLong(backup -> backup.object().length()).max().stream()
-                .map(last -> Math.min(file, last + last / 4 + COPY_GROWTH)).findFirst().orElse(file);
+                .map(last -> Math.min(file, last + last / 4 + BACKUP_GROWTH_BYTES)).findFirst().orElse(file);
     }
 
     @Override
@@ -315,7 +315,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<GarbageNote> garbage(long now, long passed, Optional<GarbageNote> after, int limit) {
-        return GarbageTable.due(file, now, passed, after, limit);
+        return GarbageTable.listDue(file, now, passed, after, limit);
     }
 
     @Override
@@ -328,68 +328,68 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
         while (next.isPresent() && keys.size() < versions.size()) {
             byte[] from = next.get();
             next = logged.step(file, _ -> true, _ -> {
-                file.each(select.formatted("(SELECT version, key FROM version WHERE key>=? ORDER BY key LIMIT ?)"),
+                file.forEachRow(select.formatted("(SELECT version, key FROM version WHERE key>=? ORDER BY key LIMIT ?)"),
                         found, from,
-                        SEARCHED_AT_ONCE, ids);
+                        ROWS_PER_TRANSACTION, ids);
                 return file.one("SELECT key FROM version WHERE key>=? ORDER BY key LIMIT 1 OFFSET ?",
                         row -> row.bytes(1), from,
-                        SEARCHED_AT_ONCE);
+                        ROWS_PER_TRANSACTION);
             });
         }
         // Last, since a version may have been replaced meanwhile. Both tables have an index by version.
-        file.each(select.formatted("former"), found, ids);
-        file.each(select.formatted("expired"), found, ids);
+        file.forEachRow(select.formatted("former"), found, ids);
+        file.forEachRow(select.formatted("expired"), found, ids);
         return keys;
     }
 
     @Override
     public Optional<List<Holding>> holdings() {
-        return HeldTable.holdings(file);
+        return ReverseDirectoryTable.holdings(file);
     }
 
     @Override
     public List<Copies> held(List<Holding> holdings, String owner, int index, int limit) {
-        return HeldTable.page(file, holdings, owner, index, limit);
+        return ReverseDirectoryTable.page(file, holdings, owner, index, limit);
     }
 
     @Override
     public List<Copies> copies(String owner, int index, int limit) {
-        return MetachunkTable.copies(file, owner, index, limit);
+        return MetachunkTable.listReplicas(file, owner, index, limit);
     }
 
     @Override
     public List<GarbageNote> remoteGarbage(long now, long passed, Optional<GarbageNote> after, int limit) {
-        return GarbageTable.remoteDue(file, now, passed, after, limit);
+        return GarbageTable.listDueRemote(file, now, passed, after, limit);
     }
 
     @Override
     public Optional<Garbage.Worn> worn(RemoteObject pack) {
-        return PackTable.worn(file, pack);
+        return PackTable.findCompactionCandidate(file, pack);
     }
 
     @Override
     public List<Held> remoteObjects(long after, int limit) {
-        return ProofTable.behind(file, after, limit);
+        return VerificationTable.listAfter(file, after, limit);
     }
 
     @Override
     public List<Held> doubtful(long after, int limit) {
-        return ProofTable.doubtful(file, after, limit);
+        return VerificationTable.listSuspect(file, after, limit);
     }
 
     @Override
     public Optional<Held> remoteObject(long id) {
-        return ProofTable.find(file, id);
+        return VerificationTable.find(file, id);
     }
 
     @Override
     public Optional<Held> remoteObject(VersionId version) {
-        return ProofTable.holding(file, Ids.raw(version));
+        return VerificationTable.findByVersion(file, Ids.raw(version));
     }
 
     @Override
     public Unreadable unreadable(Optional<ObjectKey> after) {
-        return ProofTable.unreadable(file, after.map(ObjectKey::utf8).orElse(new byte[0]));
+        return VerificationTable.listUnreadable(file, after.map(ObjectKey::utf8).orElse(new byte[0]));
     }
 
     @Override
@@ -404,7 +404,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<Intent> intents(Optional<IntentId> after, int limit) {
-        return IntentTable.all(file, after.orElse(null), limit);
+        return IntentTable.listAfter(file, after.orElse(null), limit);
     }
 
     @Override
@@ -424,27 +424,27 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<Cohort> openCohorts(long after, int limit) {
-        return Cohorts.open(file, after, limit);
+        return Cohorts.listOpen(file, after, limit);
     }
 
     @Override
     public List<Cohort> cohorts(long after, int limit) {
-        return Cohorts.behind(file, after, limit);
+        return Cohorts.listAfter(file, after, limit);
     }
 
     @Override
     public List<Intent> openIntents(Optional<IntentId> after, int limit) {
-        return IntentTable.open(file, after.orElse(null), limit);
+        return IntentTable.listOpen(file, after.orElse(null), limit);
     }
 
     @Override
     public DueIntents dueIntents(Optional<IntentId> after, int limit, Instant releasedBy) {
-        return IntentTable.due(file, after.orElse(null), limit, releasedBy);
+        return IntentTable.listDue(file, after.orElse(null), limit, releasedBy);
     }
 
     @Override
     public List<Candidate> candidates(Optional<ObjectKey> after, int limit) {
-        return CandidatePage.after(file, after.map(ObjectKey::utf8).orElse(new byte[0]), limit);
+        return CandidatePage.listAfter(file, after.map(ObjectKey::utf8).orElse(new byte[0]), limit);
     }
 
     @Override
@@ -521,12 +521,12 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Optional<Candidate> candidate(ObjectKey key, VersionId version) {
-        return CandidatePage.exact(file, key, version);
+        return CandidatePage.findVersion(file, key, version);
     }
 
     @Override
     public List<Candidate> former(Optional<VersionId> after, int limit) {
-        return CandidatePage.former(file, after.map(Ids::raw).orElse(new byte[0]), limit);
+        return CandidatePage.listNoncurrent(file, after.map(Ids::raw).orElse(new byte[0]), limit);
     }
 
     @Override
@@ -536,12 +536,12 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Optional<Place> place(ObjectKey key, VersionId version) {
-        return PlacedVersions.place(file, key, version);
+        return PlacedVersions.rankOf(file, key, version);
     }
 
     @Override
     public Expiry.Aside aside() {
-        return ExpiredTable.aside(file);
+        return ExpiredTable.totals(file);
     }
 
     @Override
@@ -551,7 +551,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public Optional<Section.Item.Version> lend(ObjectKey key, VersionId slot) {
-        return Sections.lend(file, key, slot);
+        return SectionBuilder.exportVersion(file, key, slot);
     }
 
     @Override
@@ -561,7 +561,7 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public List<Expired> leftBehind(String prefix, Optional<Expiry.Position> after, int limit) {
-        return countLeftBehind() == 0 ? List.of() : ExpiredTable.leftBehind(file, prefix, after, limit);
+        return countLeftBehind() == 0 ? List.of() : ExpiredTable.listDivergent(file, prefix, after, limit);
     }
 
     @Override
@@ -581,12 +581,12 @@ final class FileReads extends FileHistoryReads implements ContainerReads {
 
     @Override
     public long countLeftBehind() {
-        return ExpiryBrake.countLeftBehind(file);
+        return ExpiryBrake.countDivergent(file);
     }
 
     @Override
     public List<Expiry.Held> held() {
-        return Header.load(file).state == Header.State.OPEN ? ExpiryBrake.held(file) : List.of();
+        return Header.load(file).state == Header.State.OPEN ? ExpiryBrake.heldPolicies(file) : List.of();
     }
 
     @Override

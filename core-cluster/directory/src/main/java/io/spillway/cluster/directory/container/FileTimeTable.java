@@ -21,17 +21,17 @@ final class FileTimeTable {
     /** The file time of version {@code v} in SQL; only where {@link #isComplete}. */
     static final String TIME = "coalesce((SELECT time FROM file_time WHERE version=v.version), v.created)";
     /** One command indexes this many versions, which blocks writers for a few milliseconds. */
-    private static final int PAGE = 500;
+    private static final int BACKFILL_BATCH_SIZE = 500;
     private static final RowWrite REPLACE = RowWrite.into("REPLACE", "file_time", 3);
 
     private FileTimeTable() {}
 
     static boolean isComplete(Database file) {
-        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) && position(file).isEmpty();
+        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) && backfillPosition(file).isEmpty();
     }
 
     /** Returns the last indexed key, or empty if the backfill is complete. */
-    private static Optional<byte[]> position(Database file) {
+    private static Optional<byte[]> backfillPosition(Database file) {
         return file.one("SELECT position FROM fill WHERE name='file_time'",
                 row -> Objects.requireNonNullElse(row.bytesOrNull(1), new byte[0]));
     }
@@ -40,8 +40,8 @@ final class FileTimeTable {
     static void insert(Transaction tx, VersionRow version, Map<String, String> metadata) {
         if (tx.header().level.isAtLeast(FormatLevel.V24)) {
             FileTimes.mtime(metadata).map(Instant::toEpochMilli).filter(time -> time != version.created())
-                    .ifPresent(time -> tx.file().write(REPLACE, version.raw(),
-                            version.utf8(), time));
+                    .ifPresent(time -> tx.file().write(REPLACE, version.rawId(),
+                            version.keyBytes(), time));
         }
     }
 
@@ -54,19 +54,19 @@ final class FileTimeTable {
 
     static void delete(Transaction tx, VersionRow version) {
         if (version.value().attributes() != 0 && tx.header().level.isAtLeast(FormatLevel.V24)) {
-            tx.file().update("DELETE FROM file_time WHERE version=?", version.raw());
+            tx.file().update("DELETE FROM file_time WHERE version=?", version.rawId());
         }
     }
 
     /** Indexes the next page of current versions. */
-    static Outcome fill(Transaction tx) {
-        position(tx.file()).ifPresent(after -> {
-            List<VersionRow> page = VersionTable.narrow(tx.file(), Ids.next(after), KeyRange.BEHIND_ALL, PAGE);
+    static Outcome backfill(Transaction tx) {
+        backfillPosition(tx.file()).ifPresent(after -> {
+            List<VersionRow> page = VersionTable.listRows(tx.file(), Ids.successor(after), KeyRange.AFTER_ALL_KEYS, BACKFILL_BATCH_SIZE);
             page.forEach(version -> insert(tx, version));
-            if (page.size() < PAGE) {
+            if (page.size() < BACKFILL_BATCH_SIZE) {
                 tx.file().update("DELETE FROM fill WHERE name='file_time'");
             } else {
-                tx.file().update("UPDATE fill SET position=? WHERE name='file_time'", page.getLast().utf8());
+                tx.file().update("UPDATE fill SET position=? WHERE name='file_time'", page.getLast().keyBytes());
             }
         });
         return new Outcome.Done();

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /** Finds folders and totals their current versions, in short read transactions. Nothing is stored for a folder. */
 public final class FolderScan {
     /** Totalling this many rows takes a few milliseconds. */
-    private static final int ROWS = 10_000;
+    private static final int ROWS_PER_STEP = 10_000;
     /** Reading this many keys takes a few milliseconds. */
-    private static final int KEYS = 500;
+    private static final int KEYS_PER_STEP = 500;
     /** The first rows of a folder, which often show that it is in use. */
-    private static final int SAMPLE = 16;
+    private static final int SAMPLE_ROWS = 16;
 
     /** The totals of a folder, or of part of one. */
     public record Sum(Folder folder, long objects) {
@@ -48,7 +48,7 @@ public final class FolderScan {
     private FolderScan() {}
 
     /** Returns the smallest string after all keys of a folder: {@code 0} follows the slash. */
-    public static String behind(String prefix) {
+    public static String upperBound(String prefix) {
         return prefix.substring(0, prefix.length() - 1) + '0';
     }
 
@@ -61,23 +61,23 @@ public final class FolderScan {
         String sql = sql(query.figures());
         List<Sum> parts = new ArrayList<>();
         int finished = 0;
-        for (long rows = 0; rows < ROWS && finished < prefixes.size(); finished++) {
+        for (long rows = 0; rows < ROWS_PER_STEP && finished < prefixes.size(); finished++) {
             String prefix = prefixes.get(finished);
             byte[] low = Ids.utf8(finished == 0 ? from : prefix);
-            byte[] high = Ids.utf8(behind(prefix));
+            byte[] high = Ids.utf8(upperBound(prefix));
             Row.Reader<Sum> reader = row -> new Sum(new Folder(prefix, row.numberOrNull(2), time(row, 3), time(row, 4)),
                     row.number(1));
             boolean begins = finished > 0 || from.equals(prefix);
-            Sum sum = file.one(sql, reader, low, high, SAMPLE)
-                    .filter(sample -> sample.objects() < SAMPLE || (begins && query.isAnsweredBy(sample.folder())))
-                    .or(() -> file.one(sql, reader, low, high, ROWS)).orElseThrow();
+            Sum sum = file.one(sql, reader, low, high, SAMPLE_ROWS)
+                    .filter(sample -> sample.objects() < SAMPLE_ROWS || (begins && query.isAnsweredBy(sample.folder())))
+                    .or(() -> file.one(sql, reader, low, high, ROWS_PER_STEP)).orElseThrow();
             if (sum.objects() > 0) {
                 parts.add(sum);
             }
-            Optional<String> rest = sum.objects() < ROWS
+            Optional<String> rest = sum.objects() < ROWS_PER_STEP
                     ? Optional.empty()
                     : file.one("SELECT key FROM version WHERE key>=? AND key<? ORDER BY key LIMIT 1 OFFSET ?",
-                            FolderScan::key, low, high, ROWS);
+                            FolderScan::key, low, high, ROWS_PER_STEP);
             if (rest.isPresent()) {
                 return new Sums(parts, finished, rest);
             }
@@ -115,7 +115,7 @@ public final class FolderScan {
         List<String> found = new ArrayList<>();
         String next = from;
         int page = 1;
-        for (int read = 0; read < KEYS;) {
+        for (int read = 0; read < KEYS_PER_STEP;) {
             List<String> keys = file.all("SELECT key FROM version WHERE key>=? ORDER BY key LIMIT ?", FolderScan::key,
                     Ids.utf8(next), page);
             if (keys.isEmpty()) {
@@ -123,7 +123,7 @@ public final class FolderScan {
             }
             Optional<String> prefix = keys.stream().flatMap(key -> Folder.prefixOf(key, depth).stream()).findFirst();
             prefix.ifPresent(found::add);
-            next = prefix.map(FolderScan::behind).orElse(keys.getLast() + '\0');
+            next = prefix.map(FolderScan::upperBound).orElse(keys.getLast() + '\0');
             page = prefix.isPresent() ? 1 : 4 * page;
             read += keys.size();
         }

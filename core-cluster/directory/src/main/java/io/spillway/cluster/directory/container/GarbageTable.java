@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GarbageTable {
     /** A generous bound on how far a collector's clock may be ahead of log time. */
-    private static final long COLLECTOR_AHEAD = 60_000;
+    private static final long MAX_CLOCK_SKEW_MILLIS = 60_000;
     private static final String SELECT = "SELECT id, due, ends, write, pack, position, note, crc FROM garbage ";
 
     private static final byte[] NO_WRITE = {};
@@ -42,12 +42,12 @@ final class GarbageTable {
 
     /** Records chunk files as garbage. They are due immediately, but the collector waits for their readers. */
     static void noteChunks(Transaction tx, List<ChunkReplica> replicas, byte[] write) {
-        insert(tx, new GarbageNote.LocalChunks(next(tx), tx.instant(), replicas), write, null);
+        insert(tx, new GarbageNote.LocalChunks(allocateId(tx), tx.instant(), replicas), write, null);
     }
 
     /** Creates the garbage note of a batch of expired versions, and returns its ID. */
     static long noteExpired(Transaction tx, long due) {
-        long id = next(tx);
+        long id = allocateId(tx);
         insert(tx, new GarbageNote.ExpiredVersions(id, Instant.ofEpochMilli(due)), null, null);
         return id;
     }
@@ -56,17 +56,17 @@ final class GarbageTable {
      * Groups small chunk files into shared garbage notes. The size limit means that a reader of one file delays the
      * collection of only a few megabytes.
      */
-    static final class Released {
-        private static final int FILES = 64;
-        private static final long BYTES = 4 << 20;
+    static final class ChunkBatch {
+        private static final int MAX_WRITES = 64;
+        private static final long MAX_BYTES = 4 << 20;
 
         private final List<ChunkReplica> replicas = new ArrayList<>();
         private final ByteArrayOutputStream writes = new ByteArrayOutputStream();
         private long bytes;
 
         void add(Transaction tx, List<ChunkReplica> copies, byte[] write, long length) {
-            if (bytes + length > BYTES || writes.size() == FILES * write.length) {
-                note(tx);
+            if (bytes + length > MAX_BYTES || writes.size() == MAX_WRITES * write.length) {
+                flush(tx);
             }
             replicas.addAll(copies);
             writes.writeBytes(write);
@@ -74,7 +74,7 @@ final class GarbageTable {
         }
 
         /** Writes the pending note. It must be called before the command ends. */
-        void note(Transaction tx) {
+        void flush(Transaction tx) {
             if (!replicas.isEmpty()) {
                 noteChunks(tx, replicas, writes.toByteArray());
                 replicas.clear();
@@ -85,8 +85,8 @@ final class GarbageTable {
     }
 
     /** Records an unshared remote object as garbage, such as a backup or a mirror that has moved. */
-    static void noteAlone(Transaction tx, RemoteObject object, long due) {
-        insert(tx, new GarbageNote.RemoteBytes(next(tx), Instant.ofEpochMilli(due), object, Optional.empty(),
+    static void noteUnsharedObject(Transaction tx, RemoteObject object, long due) {
+        insert(tx, new GarbageNote.RemoteBytes(allocateId(tx), Instant.ofEpochMilli(due), object, Optional.empty(),
                 Optional.empty()), null, null);
     }
 
@@ -98,40 +98,40 @@ final class GarbageTable {
     /** Records several versions' share of a pack as garbage. */
     static void noteShare(Transaction tx, long pack, PackTable.Share leaving, Optional<GarbageNote.WayBack> wayBack,
             long due) {
-        RemoteObject remote = PackTable.leave(tx, pack, leaving);
-        insert(tx, new GarbageNote.RemoteBytes(next(tx), Instant.ofEpochMilli(due), remote, Optional.empty(), wayBack),
+        RemoteObject remote = PackTable.retireShare(tx, pack, leaving);
+        insert(tx, new GarbageNote.RemoteBytes(allocateId(tx), Instant.ofEpochMilli(due), remote, Optional.empty(), wayBack),
                 null, pack);
     }
 
     /** Keeps a pack for versions that were recalled from it together, with one note for each group of them. */
     static void noteRecalled(Transaction tx, long pack, List<List<GarbageNote.WayBack>> groups, long due) {
-        RemoteObject remote = PackTable.leave(tx, pack, groups.stream().flatMap(List::stream)
+        RemoteObject remote = PackTable.retireShare(tx, pack, groups.stream().flatMap(List::stream)
                 .map(version -> PackTable.Share.of(version.entries()))
                 .reduce(PackTable.Share.NONE, PackTable.Share::plus), groups.size());
         for (List<GarbageNote.WayBack> versions : groups) {
-            insert(tx, new GarbageNote.RemoteBytes(next(tx), Instant.ofEpochMilli(due), remote, Optional.empty(),
+            insert(tx, new GarbageNote.RemoteBytes(allocateId(tx), Instant.ofEpochMilli(due), remote, Optional.empty(),
                     Optional.of(versions.getFirst()),
                     Optional.of(versions.subList(1, versions.size())).filter(more -> !more.isEmpty())), null, pack);
         }
     }
 
     /** Records the previous location of versions that have moved to another target as garbage. */
-    static void noteFormer(Transaction tx, long pack, long versions, long due) {
-        RemoteObject remote = PackTable.join(tx, pack, versions);
-        insert(tx, new GarbageNote.RemoteBytes(next(tx), Instant.ofEpochMilli(due), remote, Optional.empty(),
+    static void notePreviousLocation(Transaction tx, long pack, long versions, long due) {
+        RemoteObject remote = PackTable.mergeReferences(tx, pack, versions);
+        insert(tx, new GarbageNote.RemoteBytes(allocateId(tx), Instant.ofEpochMilli(due), remote, Optional.empty(),
                 Optional.empty()), null, pack);
     }
 
     /** Schedules the reclamation of a pack's dead bytes, and returns the note's ID. */
-    static long noteDead(Transaction tx, RemoteObject pack, Instant due) {
-        long id = next(tx);
+    static long noteDeadBytes(Transaction tx, RemoteObject pack, Instant due) {
+        long id = allocateId(tx);
         insert(tx, new GarbageNote.DeadBytes(id, due, pack, Optional.empty()), null, null);
         return id;
     }
 
     /** Records a remote key as garbage before its upload, until a commit cancels the note. Returns the note's ID. */
-    static long expect(Transaction tx, ExpectPack command) {
-        long id = next(tx);
+    static long noteUncommitted(Transaction tx, ExpectPack command) {
+        long id = allocateId(tx);
         insert(tx, new GarbageNote.RemoteAttempt(id, command.due(), command.target(), command.fingerprint(),
                 command.attempt().bucket(), command.attempt().remoteKey(), Optional.empty(), Optional.empty(),
                 Optional.empty(), Optional.empty()), null, null);
@@ -142,19 +142,19 @@ final class GarbageTable {
      * Records a repair's new replicas as garbage until it commits. The note names no write, so that no write's
      * reference count changes.
      */
-    static long expect(Transaction tx, ExpectCopies command) {
-        long id = next(tx);
+    static long noteUncommitted(Transaction tx, ExpectCopies command) {
+        long id = allocateId(tx);
         insert(tx, new GarbageNote.LocalChunks(id, command.due(), command.copies()), NO_WRITE, null);
         return id;
     }
 
     /** Records as garbage the replicas that a repair replaced, whose volume may return, or wrote without using. */
     static void noteUnused(Transaction tx, List<ChunkReplica> copies) {
-        insert(tx, new GarbageNote.LocalChunks(next(tx), tx.instant(), copies), NO_WRITE, null);
+        insert(tx, new GarbageNote.LocalChunks(allocateId(tx), tx.instant(), copies), NO_WRITE, null);
     }
 
     /** Finds the note of an uploaded pack if it is not yet due. After that, the collector may have deleted the pack. */
-    static Optional<GarbageNote> expected(Transaction tx, long id, String remoteKey) {
+    static Optional<GarbageNote> findUncommittedPack(Transaction tx, long id, String remoteKey) {
         return find(tx.file(), id).map(stored -> Cbor.decode(stored.note, GarbageNote.class))
                 .filter(note -> note instanceof GarbageNote.RemoteAttempt attempt
                         && attempt.remoteKey().equals(remoteKey) && attempt.due().isAfter(tx.instant())
@@ -165,12 +165,12 @@ final class GarbageTable {
     /** Nothing ever referred to what an attempt left, so it is due at once; the collector waits for late arrivals. */
     static void noteAttempt(Transaction tx, Movement.Tier tier, Attempt attempt, String mark,
             Optional<String> uploadId) {
-        insert(tx, new GarbageNote.RemoteAttempt(next(tx), tx.instant(), tier.target(), tier.fingerprint(),
+        insert(tx, new GarbageNote.RemoteAttempt(allocateId(tx), tx.instant(), tier.target(), tier.fingerprint(),
                 attempt.bucket(), attempt.remoteKey(), Optional.of(mark), uploadId, Optional.empty(), Optional.empty()),
                 null, null);
     }
 
-    static long next(Transaction tx) {
+    static long allocateId(Transaction tx) {
         tx.header().garbageNotes++;
         return ++tx.header().lastNote;
     }
@@ -187,19 +187,19 @@ final class GarbageTable {
         return new Outcome.Done();
     }
 
-    private static void settle(Transaction tx, long id, Stored note, Optional<Instant> deadUntil) {
+    private static void settle(Transaction tx, long id, GarbageRow note, Optional<Instant> deadUntil) {
         if (note.write != null) {
             List<byte[]> writes = new ArrayList<>();
             for (int at = 0; at < note.write.length; at += Ids.BYTES) {
                 writes.add(Arrays.copyOfRange(note.write, at, at + Ids.BYTES));
             }
-            WriteTable.release(tx, writes);
+            WriteTable.releaseReferences(tx, writes);
         }
         if (note.pack != null) {
-            PackTable.settle(tx, note.pack, deadUntil);
+            PackTable.dropNoteReference(tx, note.pack, deadUntil);
         } else if (note.write == null
                 && Cbor.decode(note.note, GarbageNote.class) instanceof GarbageNote.DeadBytes dead) {
-            PackTable.rewritten(tx, dead.remote());
+            PackTable.finishCompaction(tx, dead.remote());
         }
         tx.header().garbageNotes -= tx.file().update("DELETE FROM garbage WHERE id=?", id);
     }
@@ -207,15 +207,15 @@ final class GarbageTable {
     /**
      * Settles the notes whose packs are still referenced, and returns the others, whose remote objects can be deleted.
      */
-    static Outcome giveUpShares(Transaction tx, GiveUpShares command) {
+    static Outcome releasePackShares(Transaction tx, GiveUpShares command) {
         List<Long> last = new ArrayList<>();
         for (long id : command.notes()) {
             find(tx.file(), id).ifPresent(note -> {
-                Optional<PackTable.Stored> pack = Optional.ofNullable(note.pack)
+                Optional<PackTable.PackRow> pack = Optional.ofNullable(note.pack)
                         .map(shared -> PackTable.get(tx.file(), shared));
-                if (pack.filter(PackTable.Stored::isShared).isPresent()) {
+                if (pack.filter(PackTable.PackRow::isShared).isPresent()) {
                     settle(tx, id, note, Optional.of(command.deadUntil()));
-                } else if (pack.isEmpty() || !rename(tx, id, pack.get().object())) {
+                } else if (pack.isEmpty() || !updateLocation(tx, id, pack.get().object())) {
                     last.add(id);
                 }
             });
@@ -227,7 +227,7 @@ final class GarbageTable {
      * Updates a note to its remote object's current location. Returns whether it changed, in which case an earlier
      * reader of the note would delete at the wrong location.
      */
-    static boolean rename(Transaction tx, long id, RemoteObject object) {
+    static boolean updateLocation(Transaction tx, long id, RemoteObject object) {
         Optional<GarbageNote> renamed = find(tx.file(), id)
                 .flatMap(stored -> switch (Cbor.decode(stored.note, GarbageNote.class)) {
                     case GarbageNote.RemoteBytes bytes when !bytes.remote().equals(object) ->
@@ -253,11 +253,11 @@ final class GarbageTable {
     }
 
     /** Ends a note's grace period immediately. */
-    static void end(Transaction tx, GarbageNote note) {
-        store(tx, note, _ -> tx.passed());
+    static void makeDue(Transaction tx, GarbageNote note) {
+        store(tx, note, _ -> tx.safeTime());
     }
 
-    private static void store(Transaction tx, GarbageNote note, ToLongFunction<Stored> ends) {
+    private static void store(Transaction tx, GarbageNote note, ToLongFunction<GarbageRow> ends) {
         find(tx.file(), note.id()).ifPresent(stored -> tx.file().updateChecked(
                 "UPDATE garbage SET due=?2, ends=?3, write=?4, pack=?5, position=?6, note=?7, crc=?8 WHERE id=?1",
                 note.id(),
@@ -266,7 +266,7 @@ final class GarbageTable {
                 Cbor.encode(note, GarbageNote.class)));
     }
 
-    private static Optional<Stored> find(Database file, long id) {
+    private static Optional<GarbageRow> find(Database file, long id) {
         return file.one(SELECT + "WHERE id=?", GarbageTable::read, id);
     }
 
@@ -274,40 +274,40 @@ final class GarbageTable {
      * Lists the due notes of remote data, which have no write. The peer site may reference that data, so each note
      * waits until the peer has applied its change.
      */
-    static List<GarbageNote> remoteDue(Database file, long now, long passed, Optional<GarbageNote> after, int limit) {
-        return due(file, "AND write IS NULL AND position<" + CarriedTable.end(file, passed), now, passed, after, limit);
+    static List<GarbageNote> listDueRemote(Database file, long now, long passed, Optional<GarbageNote> after, int limit) {
+        return listDue(file, "AND write IS NULL AND position<" + PeerProgressTable.collectableBefore(file, passed), now, passed, after, limit);
     }
 
     /** Deletes a note without deleting the data that it names. */
-    static void forget(Transaction tx, long note) {
+    static void deleteNote(Transaction tx, long note) {
         tx.header().garbageNotes -= tx.file().update("DELETE FROM garbage WHERE id=?", note);
     }
 
-    static Optional<GarbageNote.DeadBytes> dead(Database file, long note) {
+    static Optional<GarbageNote.DeadBytes> findDeadBytes(Database file, long note) {
         return find(file, note).map(stored -> (GarbageNote.DeadBytes) Cbor.decode(stored.note, GarbageNote.class));
     }
 
-    static boolean isThere(Database file, long note) {
+    static boolean exists(Database file, long note) {
         return find(file, note).isPresent();
     }
 
     /** Returns the replicas that a repair has announced, or empty once any node's collector may delete them. */
-    static Optional<List<ChunkReplica>> copies(Transaction tx, long note) {
-        return find(tx.file(), note).filter(stored -> stored.ends - COLLECTOR_AHEAD > tx.passed())
+    static Optional<List<ChunkReplica>> uncommittedReplicas(Transaction tx, long note) {
+        return find(tx.file(), note).filter(stored -> stored.ends - MAX_CLOCK_SKEW_MILLIS > tx.safeTime())
                 .map(stored -> ((GarbageNote.LocalChunks) Cbor.decode(stored.note, GarbageNote.class)).replicas());
     }
 
     /** Returns the ID of the pack that a note references. */
     static long pack(Database file, GarbageNote note) {
-        return find(file, note.id()).map(Stored::pack)
+        return find(file, note.id()).map(GarbageRow::pack)
                 .orElseThrow(() -> new IllegalStateException("note " + note.id() + " keeps no share of a pack"));
     }
 
-    static List<GarbageNote> due(Database file, long now, long passed, Optional<GarbageNote> after, int limit) {
-        return due(file, "", now, passed, after, limit);
+    static List<GarbageNote> listDue(Database file, long now, long passed, Optional<GarbageNote> after, int limit) {
+        return listDue(file, "", now, passed, after, limit);
     }
 
-    private static List<GarbageNote> due(Database file, String which, long now, long passed,
+    private static List<GarbageNote> listDue(Database file, String which, long now, long passed,
             Optional<GarbageNote> after, int limit) {
         return notes(file.all(
                 SELECT + "WHERE due<=? AND ends<=? AND (due, id)>(?,?) " + which + " ORDER BY due, id LIMIT ?",
@@ -316,21 +316,21 @@ final class GarbageTable {
     }
 
     /** Lists notes in ID order, whether due or not. */
-    static List<GarbageNote> all(Database file, long after, int limit) {
+    static List<GarbageNote> listAfter(Database file, long after, int limit) {
         return notes(file.all(SELECT + "WHERE id>? ORDER BY id LIMIT ?", GarbageTable::read, after, limit));
     }
 
-    private static List<GarbageNote> notes(List<Stored> rows) {
+    private static List<GarbageNote> notes(List<GarbageRow> rows) {
         return rows.stream().map(stored -> Cbor.decode(stored.note, GarbageNote.class)).toList();
     }
 
-    private static Stored read(Row row) throws SQLException {
-        row.begin();
+    private static GarbageRow read(Row row) throws SQLException {
+        row.startChecksum();
         row.number(1);
         row.number(2);
         long ends = row.number(3);
-        Stored stored = new Stored(ends, row.bytesOrNull(4), row.numberOrNull(5), row.number(6), row.bytes(7));
-        row.require("garbage", 8);
+        GarbageRow stored = new GarbageRow(ends, row.bytesOrNull(4), row.numberOrNull(5), row.number(6), row.bytes(7));
+        row.verifyChecksum("garbage", 8);
         return stored;
     }
 
@@ -342,7 +342,7 @@ final class GarbageTable {
      * @param position the last change before the note was written
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this class
-    private record Stored(long ends, byte @Nullable [] write, @Nullable Long pack, long position, byte[] note) {}
+    private record GarbageRow(long ends, byte @Nullable [] write, @Nullable Long pack, long position, byte[] note) {}
 
     static Optional<Long> oldestDue(Database file) {
         return file.one("SELECT due FROM garbage ORDER BY due LIMIT 1", row -> row.number(1));

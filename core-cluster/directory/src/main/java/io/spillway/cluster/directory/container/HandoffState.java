@@ -29,7 +29,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 public record HandoffState(long move, Step step) {
     private static final HandoffState NEVER_MOVED = new HandoffState(0, Step.RESUME);
 
-    public boolean serves() {
+    public boolean isServing() {
         return step == Step.RESUME;
     }
 
@@ -75,10 +75,10 @@ public record HandoffState(long move, Step step) {
         return !header.level.isAtLeast(FormatLevel.V24)
                 ? NEVER_MOVED
                 : file.one("SELECT move, step, crc FROM handoff", row -> {
-                    row.begin();
+                    row.startChecksum();
                     long move = row.number(1);
                     String step = row.text(2);
-                    row.require("handoff", 3);
+                    row.verifyChecksum("handoff", 3);
                     return new HandoffState(move, Step.valueOf(step));
                 }).orElse(NEVER_MOVED);
     }
@@ -103,10 +103,10 @@ public record HandoffState(long move, Step step) {
         }
         boolean allowed = same && step == command.step() || switch (command.step()) {
             case EXPECT -> step == Step.EXPECT && newer;
-            case FREEZE -> serves() && newer && header.isInUse();
+            case FREEZE -> isServing() && newer && header.isInUse();
             case ADOPT -> step == Step.FREEZE && same;
-            case RESUME -> serves() ? newer : step == Step.FREEZE && same;
-            case EVICT -> !serves() && same;
+            case RESUME -> isServing() ? newer : step == Step.FREEZE && same;
+            case EVICT -> !isServing() && same;
         };
         if (!allowed) {
             return new Outcome.Refused(new Refusal.ConditionFailed());

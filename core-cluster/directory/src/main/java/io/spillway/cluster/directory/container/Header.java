@@ -64,9 +64,9 @@ final class Header {
     byte @Nullable [] backup;
     /** The container's quotas; null means unlimited. */
     @Nullable
-    Long mostObjects;
+    Long maxObjects;
     @Nullable
-    Long mostBytes;
+    Long maxBytes;
     /** Whether an operation of this transaction has replaced the lifecycle configuration, which others keep in memory. */
     boolean newLifecycle;
     /** The protection settings, loaded on first use. */
@@ -75,7 +75,7 @@ final class Header {
     /** Whether this transaction has touched a settings document. */
     boolean newDocuments;
     /** Changes of the reverse directory that the running batch has yet to write; null outside a batch. */
-    HeldTable.@Nullable Pending pendingHoldings;
+    ReverseDirectoryTable.@Nullable Pending pendingHoldings;
 
     private Header(ContainerRef ref, AccountName account, ContainerName name, LogPosition applied, long time,
             State state) {
@@ -92,7 +92,7 @@ final class Header {
                 command.following() ? State.FOLLOWING : State.OPEN);
         if (command.locking()) {
             header.versioning = Versioning.ENABLED;
-            header.locking = ObjectLock.Settings.PLAIN;
+            header.locking = ObjectLock.Settings.NO_DEFAULT_RETENTION;
         }
         file.updateChecked(
                 "INSERT INTO container VALUES (1,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)",
@@ -104,8 +104,8 @@ final class Header {
         return new @Nullable Object[]{ref.value(), account.value(), name.value(), applied.term(), applied.index(), time,
                 state.name(), versioning.name(), objects, bytes, lastChange, openUploads, partBytes, openIntents,
                 garbageNotes, lastNote,
-                lastBody, backupSequence, current, currentBytes, counted, followers, dropped, backup, mostObjects,
-                mostBytes, locking == null ? null : text(locking)};
+                lastBody, backupSequence, current, currentBytes, counted, followers, dropped, backup, maxObjects,
+                maxBytes, locking == null ? null : formatLocking(locking)};
     }
 
     static Header load(Database file) {
@@ -122,7 +122,7 @@ final class Header {
     }
 
     private static Header read(Row row) throws SQLException {
-        row.begin();
+        row.startChecksum();
         String ref = row.text(1);
         String account = row.text(2);
         String name = row.text(3);
@@ -136,10 +136,10 @@ final class Header {
             counts[i] = row.number(9 + i);
         }
         byte[] backup = row.bytesOrNull(24);
-        Long mostObjects = row.numberOrNull(25);
-        Long mostBytes = row.numberOrNull(26);
+        Long maxObjects = row.numberOrNull(25);
+        Long maxBytes = row.numberOrNull(26);
         String locking = row.textOrNull(27);
-        row.require("container", 28);
+        row.verifyChecksum("container", 28);
         Header header = new Header(new ContainerRef(ref), new AccountName(account), new ContainerName(name),
                 new LogPosition(term, index), time, State.valueOf(state));
         header.versioning = Versioning.valueOf(versioning);
@@ -159,20 +159,20 @@ final class Header {
         header.followers = counts[13];
         header.dropped = counts[14];
         header.backup = backup;
-        header.mostObjects = mostObjects;
-        header.mostBytes = mostBytes;
-        header.locking = locking == null ? null : settings(locking);
+        header.maxObjects = maxObjects;
+        header.maxBytes = maxBytes;
+        header.locking = locking == null ? null : parseLocking(locking);
         return header;
     }
 
     /** Formats the default retention, such as {@code GOVERNANCE P30D}, or returns an empty string. */
-    private static String text(ObjectLock.Settings locking) {
+    private static String formatLocking(ObjectLock.Settings locking) {
         return locking.retention().map(retention -> retention.mode() + " " + retention.period()).orElse("");
     }
 
-    private static ObjectLock.Settings settings(String text) {
+    private static ObjectLock.Settings parseLocking(String text) {
         if (text.isEmpty()) {
-            return ObjectLock.Settings.PLAIN;
+            return ObjectLock.Settings.NO_DEFAULT_RETENTION;
         }
         int space = text.indexOf(' ');
         return new ObjectLock.Settings(Optional.of(new ObjectLock.DefaultRetention(
@@ -196,15 +196,15 @@ final class Header {
 
     /** Why an operation that has been applied must be undone: it added to a container that is over its quota. */
     Optional<Refusal> overQuota(Counts before) {
-        if (mostObjects != null && objects > mostObjects && objects > before.objects) {
-            return Optional.of(new Refusal.QuotaExceeded("bucket " + name + " may hold " + mostObjects
+        if (maxObjects != null && objects > maxObjects && objects > before.objects) {
+            return Optional.of(new Refusal.QuotaExceeded("bucket " + name + " may hold " + maxObjects
                     + " objects and has " + before.objects + "; delete some, or ask the operator for more"));
         }
         long held = before.bytes + before.partBytes;
-        long more = heldBytes() - held;
-        return mostBytes == null || more <= 0 || held + more <= mostBytes
+        long more = quotaBytes() - held;
+        return maxBytes == null || more <= 0 || held + more <= maxBytes
                 ? Optional.empty()
-                : Optional.of(new Refusal.QuotaExceeded("bucket " + name + " may hold " + mostBytes + " bytes and has "
+                : Optional.of(new Refusal.QuotaExceeded("bucket " + name + " may hold " + maxBytes + " bytes and has "
                         + held + "; " + more + " more do not fit. Delete some objects or abort uploads, or ask the"
                         + " operator for more"));
     }
@@ -229,7 +229,7 @@ final class Header {
     }
 
     /** Corrects the usage, and marks the container for another count by the namespace. */
-    void correct(Usage missing) {
+    void correctUsage(Usage missing) {
         current += missing.objects();
         currentBytes += missing.bytes();
         objects += missing.objects() + missing.former();
@@ -238,7 +238,7 @@ final class Header {
     }
 
     /** What counts against the quota: objects, and parts of open uploads. */
-    long heldBytes() {
+    long quotaBytes() {
         return bytes + partBytes;
     }
 

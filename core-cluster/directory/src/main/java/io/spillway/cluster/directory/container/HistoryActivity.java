@@ -48,7 +48,7 @@ final class HistoryActivity {
     }
 
     /** Returns the per-minute counts with the most overwrites and deletes in a range of epoch milliseconds. */
-    static List<Minute> busiest(Database file, long from, long to, int limit) {
+    static List<Minute> busiestMinutes(Database file, long from, long to, int limit) {
         return file.all("""
                 SELECT * FROM history_activity WHERE minute BETWEEN ? AND ?
                 ORDER BY overwrites+deletes DESC, minute, origin LIMIT ?""",
@@ -57,7 +57,7 @@ final class HistoryActivity {
     }
 
     /** Replaces counts and the state of waves by those of the primary site. */
-    static void adopt(Transaction tx, List<Minute> rows, History.Waves waves) {
+    static void applyReplicated(Transaction tx, List<Minute> rows, History.Waves waves) {
         rows.stream().map(Minute::minute).distinct()
                 .forEach(minute -> tx.file().update("DELETE FROM history_activity WHERE minute=?", minute));
         rows.forEach(row -> add(tx, row));
@@ -66,8 +66,8 @@ final class HistoryActivity {
         }
     }
 
-    static void redate(Transaction tx, ClockFault fault) {
-        List<Minute> rows = busiest(tx.file(), fault.wrongFrom(), Long.MAX_VALUE, Integer.MAX_VALUE);
+    static void correctTimes(Transaction tx, ClockFault fault) {
+        List<Minute> rows = busiestMinutes(tx.file(), fault.wrongFrom(), Long.MAX_VALUE, Integer.MAX_VALUE);
         tx.file().update("DELETE FROM history_activity WHERE minute>=?", fault.wrongFrom() / MINUTE);
         rows.stream().sorted(Comparator.comparingLong(Minute::first)).forEach(row -> {
             long first = fault.correct(row.first());

@@ -15,7 +15,7 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.SectionHistory;
-import io.spillway.cluster.directory.container.VersionRow.Shelf;
+import io.spillway.cluster.directory.container.VersionRow.RowTable;
 import io.spillway.cluster.directory.sqlite.Database;
 import io.spillway.cluster.directory.sqlite.Row;
 
@@ -33,28 +33,28 @@ final class HistoryBatches {
     static final long MAX_DELAY = Duration.ofDays(7).toMillis();
     /** One command deletes a batch of this size in some tens of milliseconds. */
     private static final int MAX_VERSIONS = 256;
-    private static final long OPEN_FOR = Duration.ofMinutes(1).toMillis();
-    private static final long RETRY = Duration.ofMinutes(10).toMillis();
-    private static final int PURGED_AT_ONCE = 500;
+    private static final long BATCH_WINDOW_MILLIS = Duration.ofMinutes(1).toMillis();
+    private static final long RETRY_MILLIS = Duration.ofMinutes(10).toMillis();
+    private static final int MAX_BATCHES_PER_PURGE = 500;
     /** The cut-off time of a replicated purge that is still in progress at this site. */
     private static final HistoryNotes<Long> PURGING = new HistoryNotes<>("purging", Long.class);
 
     private HistoryBatches() {}
 
     /** The location of a batch's data, stored by ordinal in the column {@code released}. */
-    private enum Place {
+    private enum BatchLocation {
         LOCAL, RELEASED,
         /** The batch's volumes were missing at a restore, and its rows have yet to be released. */
         LEFT_BEHIND
     }
 
-    private record Batch(long id, long opened, long last, long until, long versions, long bytes, Place place) {
+    private record Batch(long id, long opened, long last, long until, long versions, long bytes, BatchLocation place) {
         static Batch read(Row row) throws SQLException {
-            row.begin();
+            row.startChecksum();
             var batch = new Batch(row.number(1), row.number(2), row.number(3), row.number(4), row.number(5),
                     row.number(6),
-                    Place.values()[row.integer(7)]);
-            row.require("history_batch", 8);
+                    BatchLocation.values()[row.integer(7)]);
+            row.verifyChecksum("history_batch", 8);
             return batch;
         }
 
@@ -62,7 +62,7 @@ final class HistoryBatches {
             return new Batch(id, opened, Math.max(last, time), until, versions + rows, bytes + rows * size, place);
         }
 
-        Batch at(Place other) {
+        Batch withLocation(BatchLocation other) {
             return new Batch(id, opened, last, until, versions, bytes, other);
         }
 
@@ -81,7 +81,7 @@ final class HistoryBatches {
 
     /** Moves a version into the history or, if the bucket has none, deletes it permanently. */
     static void retire(Transaction tx, VersionRow version, Graces graces) {
-        if (ProtectionRow.logs(tx)) {
+        if (ProtectionRow.isLoggingHistory(tx)) {
             setAside(tx, version, 0);
         } else {
             VersionTable.remove(tx, version, graces);
@@ -89,18 +89,18 @@ final class HistoryBatches {
     }
 
     /** Logs that a version was overwritten, and retires it. */
-    static void replace(Transaction tx, VersionRow version, Graces graces) {
-        HistoryLog.replaced(tx, version);
+    static void retireOverwritten(Transaction tx, VersionRow version, Graces graces) {
+        HistoryLog.logOverwrite(tx, version);
         retire(tx, version, graces);
     }
 
     /**
      * Moves a version into the history.
      *
-     * @param atLeast the minimum retention in milliseconds, even if the history is shorter
+     * @param minRetentionMillis the minimum retention in milliseconds, even if the history is shorter
      */
-    static void setAside(Transaction tx, VersionRow version, long atLeast) {
-        setAside(tx, version, atLeast, tx.commitTime());
+    static void setAside(Transaction tx, VersionRow version, long minRetentionMillis) {
+        setAside(tx, version, minRetentionMillis, tx.commitTime());
     }
 
     /** Sets a version aside as of the primary's last event, so that a purge there ends it here too. */
@@ -108,20 +108,20 @@ final class HistoryBatches {
         setAside(tx, version, 0, sent.latest());
     }
 
-    private static void setAside(Transaction tx, VersionRow version, long atLeast, long now) {
-        long until = tx.now() + Math.max(atLeast, ProtectionRow.of(tx).keepAt(tx.passed()));
+    private static void setAside(Transaction tx, VersionRow version, long minRetentionMillis, long now) {
+        long until = tx.now() + Math.max(minRetentionMillis, ProtectionRow.of(tx).retentionAt(tx.safeTime()));
         Batch batch = tx.file().one("SELECT * FROM history_batch ORDER BY id DESC LIMIT 1", Batch::read)
-                .filter(open -> open.versions < MAX_VERSIONS && open.place == Place.LOCAL && open.until >= until
-                        && open.until <= until + OPEN_FOR && Math.abs(now - open.opened) <= OPEN_FOR)
-                .orElseGet(() -> new Batch(GarbageTable.noteExpired(tx, until + OPEN_FOR), now, now, until + OPEN_FOR,
-                        0, 0, Place.LOCAL));
+                .filter(open -> open.versions < MAX_VERSIONS && open.place == BatchLocation.LOCAL && open.until >= until
+                        && open.until <= until + BATCH_WINDOW_MILLIS && Math.abs(now - open.opened) <= BATCH_WINDOW_MILLIS)
+                .orElseGet(() -> new Batch(GarbageTable.noteExpired(tx, until + BATCH_WINDOW_MILLIS), now, now, until + BATCH_WINDOW_MILLIS,
+                        0, 0, BatchLocation.LOCAL));
         batch.plus(now, 1, version.size()).store(tx);
         version.delete(tx);
-        version.on(new Shelf.Expired(batch.id, Shelf.Kind.VERSION)).insert(tx);
+        version.inTable(new RowTable.Expired(batch.id, RowTable.Kind.VERSION)).insert(tx);
     }
 
     /** Subtracts a version that was restored from its batch's totals. */
-    static void leave(Transaction tx, long id, long size) {
+    static void subtractVersion(Transaction tx, long id, long size) {
         find(tx, id).ifPresent(batch -> batch.plus(0, -1, size).store(tx));
     }
 
@@ -129,19 +129,19 @@ final class HistoryBatches {
      * Returns whether a due batch is retained, because the history was lengthened or a restore would fall back to its
      * versions. A rule's batch joins the history if that is longer than the undelete period.
      */
-    static boolean stays(Transaction tx, long id) {
+    static boolean retainIfNeeded(Transaction tx, long id) {
         ProtectionRow protection = ProtectionRow.of(tx);
-        long keep = protection.keepAt(tx.passed());
-        Optional<Batch> found = find(tx, id).or(() -> keep > 0 ? adopt(tx, id, protection.since()) : Optional.empty());
+        long keep = protection.retentionAt(tx.safeTime());
+        Optional<Batch> found = find(tx, id).or(() -> keep > 0 ? adoptRuleBatch(tx, id, protection.since()) : Optional.empty());
         if (found.isEmpty()) {
             continuePurge(tx, 1);
             return false;
         }
         Batch batch = found.get();
-        boolean isAwaited = UnprotectedTable.oldest(tx.file()).filter(time -> time > 0 && time <= batch.last)
+        boolean isAwaited = UnprotectedTable.oldestWaitingTime(tx.file()).filter(time -> time > 0 && time <= batch.last)
                 .isPresent();
-        boolean isNeeded = isAwaited && tx.header().state == Header.State.OPEN && tx.passed() < batch.until + MAX_DELAY;
-        long left = Math.max(batch.last + keep - tx.passed(), isNeeded ? RETRY : 0);
+        boolean isNeeded = isAwaited && tx.header().state == Header.State.OPEN && tx.safeTime() < batch.until + MAX_DELAY;
+        long left = Math.max(batch.last + keep - tx.safeTime(), isNeeded ? RETRY_MILLIS : 0);
         if (left > 0) {
             batch.store(tx);
             GarbageTable.postpone(tx, new GarbageNote.ExpiredVersions(id, Instant.ofEpochMilli(tx.now() + left)));
@@ -151,28 +151,28 @@ final class HistoryBatches {
         // Versions set aside by a rollback outlive a short history, so the rollback can still be undone for unchanged
         // keys.
         if (isAwaited || tx.file().one("SELECT 1 FROM history_batch WHERE id<? AND until>? LIMIT 1", _ -> true, id,
-                Math.max(batch.until, tx.now()) + RETRY).isEmpty()) {
-            protection.since(batch.last).store(tx);
+                Math.max(batch.until, tx.now()) + RETRY_MILLIS).isEmpty()) {
+            protection.withStart(batch.last).store(tx);
         }
         return false;
     }
 
-    private static Optional<Batch> adopt(Transaction tx, long id, long since) {
+    private static Optional<Batch> adoptRuleBatch(Transaction tx, long id, long since) {
         Optional<Batch> adopted = tx.file().one(
                 """
                         SELECT e.time, e.until, count(v.size), coalesce(sum(v.size),0) FROM expiry e
                         LEFT JOIN expired v ON v.batch=e.id AND v.marked<>1 WHERE e.id=? AND e.time>? AND NOT (e.%s) GROUP BY e.id"""
-                        .formatted(ExpiryBrake.IS_LEFT),
+                        .formatted(ExpiryBrake.IS_DIVERGENT),
                 row -> new Batch(id, row.number(1), row.number(1), row.number(2), row.number(3), row.number(4),
-                        Place.LOCAL),
+                        BatchLocation.LOCAL),
                 id, since);
-        adopted.ifPresent(_ -> ExpiryBrake.forget(tx, id));
+        adopted.ifPresent(_ -> ExpiryBrake.deleteBatch(tx, id));
         return adopted;
     }
 
     static Outcome purge(Transaction tx, HistoryCommand.PurgeHistory command) {
         long before = Math.min(command.before().toEpochMilli(), tx.commitTime());
-        int ended = endBefore(tx, before, PURGED_AT_ONCE);
+        int ended = expireBefore(tx, before, MAX_BATCHES_PER_PURGE);
         if (ended > 0 && HistoryNotes.exist(tx)) {
             // A secondary's positions are the primary's, so it must not count a change of its own.
             if (tx.header().state == Header.State.OPEN) {
@@ -188,29 +188,29 @@ final class HistoryBatches {
     /** Begins a purge that the primary site has made. The removal of each ended batch then ends another one. */
     static void purgeReplica(Transaction tx, long before) {
         PURGING.put(tx, 0, Math.max(before, PURGING.find(tx.file(), 0).orElse(before)));
-        continuePurge(tx, PURGED_AT_ONCE);
+        continuePurge(tx, MAX_BATCHES_PER_PURGE);
     }
 
     private static void continuePurge(Transaction tx, int batches) {
         if (HistoryNotes.exist(tx)
-                && PURGING.find(tx.file(), 0).filter(before -> endBefore(tx, before, batches) < batches).isPresent()) {
+                && PURGING.find(tx.file(), 0).filter(before -> expireBefore(tx, before, batches) < batches).isPresent()) {
             PURGING.removeFrom(tx, 0);
         }
     }
 
     /** Hands the batches up to a time to the collector, and returns their number. */
-    private static int endBefore(Transaction tx, long before, int limit) {
-        ProtectionRow.of(tx).since(before).store(tx);
+    private static int expireBefore(Transaction tx, long before, int limit) {
+        ProtectionRow.of(tx).withStart(before).store(tx);
         List<Long> ended = tx.file().all("SELECT id FROM history_batch WHERE last<=? ORDER BY id LIMIT ?",
                 row -> row.number(1), before, limit);
         for (long id : ended) {
             tx.file().update("DELETE FROM history_batch WHERE id=?", id);
-            GarbageTable.end(tx, new GarbageNote.ExpiredVersions(id, tx.instant()));
+            GarbageTable.makeDue(tx, new GarbageNote.ExpiredVersions(id, tx.instant()));
         }
         return ended.size();
     }
 
-    static void redate(Transaction tx, ClockFault fault) {
+    static void correctTimes(Transaction tx, ClockFault fault) {
         for (Batch batch : tx.file().all("SELECT * FROM history_batch WHERE last>=?", Batch::read, fault.wrongFrom())) {
             new Batch(batch.id, fault.correct(batch.opened), fault.correct(batch.last), batch.until, batch.versions,
                     batch.bytes, batch.place).store(tx);
@@ -220,7 +220,7 @@ final class HistoryBatches {
     /** Whether a version went into the history before a time, and did not come there by a rule. */
     static boolean wasSetAsideBefore(Database file, VersionRow version, long time) {
         return version.value().placement() == VersionRow.Placement.LOCAL
-                && version.shelf() instanceof Shelf.Expired(long batch, var _)
+                && version.table() instanceof RowTable.Expired(long batch, var _)
                 && ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25)
                 && file.one("SELECT 1 FROM history_batch WHERE id=? AND opened<?", _ -> true, batch, time).isPresent();
     }
@@ -240,9 +240,9 @@ final class HistoryBatches {
                         .toList()));
     }
 
-    static Outcome released(Transaction tx, long id) {
+    static Outcome markReleased(Transaction tx, long id) {
         find(tx, id).ifPresent(
-                batch -> batch.at(Place.RELEASED).store(tx));
+                batch -> batch.withLocation(BatchLocation.RELEASED).store(tx));
         return new Outcome.Done();
     }
 
@@ -250,14 +250,14 @@ final class HistoryBatches {
      * Marks the batches whose volumes are missing after a restore. This affects only totals, so only a batch's largest
      * version is checked.
      */
-    static void noteLeftBehind(Transaction tx, VolumesAtHand volumes) {
+    static void markMissingBatches(Transaction tx, AvailableVolumes volumes) {
         for (Batch batch : tx.file().all("SELECT * FROM history_batch WHERE released=0", Batch::read)) {
             if (tx.file()
                     .one("SELECT version FROM expired WHERE batch=? ORDER BY size DESC LIMIT 1", row -> row.bytes(1),
                             batch.id)
                     .stream().flatMap(version -> MetachunkTable.of(tx.file(), version).stream())
-                    .anyMatch(metachunk -> volumes.isLostHere(metachunk.location()))) {
-                batch.at(Place.LEFT_BEHIND).store(tx);
+                    .anyMatch(metachunk -> volumes.isLostLocally(metachunk.location()))) {
+                batch.withLocation(BatchLocation.LEFT_BEHIND).store(tx);
             }
         }
     }

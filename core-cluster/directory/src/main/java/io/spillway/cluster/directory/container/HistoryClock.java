@@ -17,16 +17,16 @@ import io.spillway.cluster.directory.sqlite.Database;
  */
 final class HistoryClock {
     /** Synchronised clocks differ by less than this. After a smaller step back, events repeat the last timestamp. */
-    private static final long TOLERANCE = 2000;
+    private static final long TOLERANCE_MILLIS = 2000;
     /** A shrinking lag changes by this many milliseconds per second, so at most one note is written per second. */
     private static final long LAG_PRECISION = 100;
     /** The time that has certainly passed gains 10% on a fast clock, so a lag disappears after ten times its length. */
-    private static final int CATCH_UP = 10;
+    private static final int CATCH_UP_FACTOR = 10;
     /** A clock that stays behind extends its fault by this much at a time, and not with each write. */
-    private static final long EXTENSION = 60_000;
+    private static final long FAULT_EXTENSION_MILLIS = 60_000;
     /** The list is bounded because every replication section carries all faults. */
     private static final int MAX_FAULTS = 32;
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
 
     private static final HistoryNotes<Long> LAGS = new HistoryNotes<>("lag", Long.class);
     private static final HistoryNotes<ClockFault> FAULTS = new HistoryNotes<>("clock", ClockFault.class);
@@ -40,20 +40,20 @@ final class HistoryClock {
             return time;
         }
         long last = HistoryLog.lastTime(tx.file());
-        if (Math.max(last, ProtectionRow.of(tx).since()) > time + TOLERANCE) {
+        if (Math.max(last, ProtectionRow.of(tx).since()) > time + TOLERANCE_MILLIS) {
             correct(tx);
             last = time;
-        } else if (time > tx.clock() + TOLERANCE) {
+        } else if (time > tx.clock() + TOLERANCE_MILLIS) {
             noteClockBehind(tx, time);
         }
-        if (Math.abs(time - tx.passed() - lagAt(tx, seq)) > LAG_PRECISION) {
-            LAGS.put(tx, seq, time - tx.passed());
+        if (Math.abs(time - tx.safeTime() - lagAt(tx, seq)) > LAG_PRECISION) {
+            LAGS.put(tx, seq, time - tx.safeTime());
         }
         return Math.max(last, time);
     }
 
     static boolean isAhead(Database file, ProtectionRow protection, long time) {
-        return protection.exists() && Math.max(HistoryLog.lastTime(file), protection.since()) > time + TOLERANCE;
+        return protection.exists() && Math.max(HistoryLog.lastTime(file), protection.since()) > time + TOLERANCE_MILLIS;
     }
 
     /** Corrects a bucket that nobody writes to. It counts as a change, so that the bucket is backed up again. */
@@ -75,7 +75,7 @@ final class HistoryClock {
         long time = tx.commitTime();
         long since = ProtectionRow.of(tx).since();
         long wrongTo = Math.max(HistoryLog.lastTime(tx.file()), since);
-        long lag = time - tx.passed();
+        long lag = time - tx.safeTime();
         // Another leader may have had another lag, so the step is bounded by what the log's own time shows. That time
         // runs at half speed, and is still ahead by half of the step at least.
         long least = wrongTo - time + 1;
@@ -84,28 +84,28 @@ final class HistoryClock {
         long wrongFrom = since > time ? since : wrongTo;
         Optional<HistoryLog.Event> event = HistoryLog.before(tx.file(), Long.MAX_VALUE);
         while (event.filter(each -> each.time() >= time
-                || (each.time() > time - CATCH_UP * shift && lagAt(tx, each.seq()) - lag >= shift / 2)).isPresent()) {
+                || (each.time() > time - CATCH_UP_FACTOR * shift && lagAt(tx, each.seq()) - lag >= shift / 2)).isPresent()) {
             wrongFrom = Math.min(wrongFrom, event.get().time());
             event = HistoryLog.before(tx.file(), event.get().seq());
         }
         long lastSound = Math.max(event.map(HistoryLog.Event::time).orElse(0L), since > time ? since - shift : since);
-        var fault = new ClockFault(tx.stamp(), wrongFrom, wrongTo, shift, Math.min(lastSound + 1, time - 1), time - 1);
-        redate(tx, fault);
-        remember(tx, fault);
+        var fault = new ClockFault(tx.nextStamp(), wrongFrom, wrongTo, shift, Math.min(lastSound + 1, time - 1), time - 1);
+        correctTimes(tx, fault);
+        saveFault(tx, fault);
     }
 
-    private static void redate(Transaction tx, ClockFault fault) {
+    private static void correctTimes(Transaction tx, ClockFault fault) {
         long sound = HistoryLog.lastBefore(tx.file(), fault.wrongFrom());
-        List<HistoryLog.Event> page = HistoryLog.page(tx.file(), sound, PAGE);
+        List<HistoryLog.Event> page = HistoryLog.page(tx.file(), sound, PAGE_SIZE);
         while (!page.isEmpty()) {
-            page.forEach(event -> event.at(fault.correct(event.time())).store(tx));
-            page = HistoryLog.page(tx.file(), page.getLast().seq(), PAGE);
+            page.forEach(event -> event.withTime(fault.correct(event.time())).store(tx));
+            page = HistoryLog.page(tx.file(), page.getLast().seq(), PAGE_SIZE);
         }
         LAGS.removeFrom(tx, sound + 1);
-        ProtectionRow.of(tx).redated(fault).store(tx);
-        HistoryActivity.redate(tx, fault);
-        HistoryBatches.redate(tx, fault);
-        UnprotectedTable.redate(tx, fault);
+        ProtectionRow.of(tx).withCorrectedTimes(fault).store(tx);
+        HistoryActivity.correctTimes(tx, fault);
+        HistoryBatches.correctTimes(tx, fault);
+        UnprotectedTable.correctTimes(tx, fault);
     }
 
     /**
@@ -116,13 +116,13 @@ final class HistoryClock {
         long earliest = tx.clock() - (time - tx.clock());
         ClockFault open = FAULTS.floor(tx.file(), Long.MAX_VALUE)
                 .filter(last -> last.shift() == 0 && last.latest() >= earliest)
-                .orElse(new ClockFault(tx.stamp(), time, time, 0, earliest, time));
+                .orElse(new ClockFault(tx.nextStamp(), time, time, 0, earliest, time));
         if (open.latest() <= time) {
-            remember(tx, new ClockFault(open.position(), open.wrongFrom(), time, 0, open.earliest(), time + EXTENSION));
+            saveFault(tx, new ClockFault(open.position(), open.wrongFrom(), time, 0, open.earliest(), time + FAULT_EXTENSION_MILLIS));
         }
     }
 
-    private static void remember(Transaction tx, ClockFault fault) {
+    private static void saveFault(Transaction tx, ClockFault fault) {
         FAULTS.put(tx, fault.position(), fault);
         FAULTS.trim(tx, Long.MAX_VALUE, MAX_FAULTS);
     }
@@ -132,13 +132,13 @@ final class HistoryClock {
     }
 
     /** Repeats the primary's corrections on the events that it sent before it made them. */
-    static void adopt(Transaction tx, List<ClockFault> faults) {
+    static void applyReplicated(Transaction tx, List<ClockFault> faults) {
         for (ClockFault fault : faults) {
             if (!FAULTS.find(tx.file(), fault.position()).equals(Optional.of(fault))) {
                 if (fault.shift() > 0 && fault.position() > tx.header().lastChange) {
-                    redate(tx, fault);
+                    correctTimes(tx, fault);
                 }
-                remember(tx, fault);
+                saveFault(tx, fault);
             }
         }
     }

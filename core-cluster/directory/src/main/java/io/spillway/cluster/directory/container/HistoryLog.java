@@ -43,14 +43,14 @@ final class HistoryLog {
     static final Origin ROLLBACK = new Origin(History.ROLLBACK, Origin.Way.RULE);
 
     /** This exceeds the number of events that a second of writes adds. */
-    private static final long TRIMMED_AT_ONCE = 20_000;
+    private static final long TRIM_BATCH_SIZE = 20_000;
     /** An upper bound on the events between the two halves of a rename, which one command logs. */
-    private static final long EVENTS_OF_A_RENAME = 10_000;
+    private static final long MAX_RENAME_EVENT_GAP = 10_000;
     /**
      * Wave detection compares with the preceding days, so activity is retained this long even if the history is
      * shorter.
      */
-    private static final long MIN_ACTIVITY = Duration.ofDays(8).toMillis();
+    private static final long MIN_ACTIVITY_RETENTION = Duration.ofDays(8).toMillis();
 
     private HistoryLog() {}
 
@@ -63,15 +63,15 @@ final class HistoryLog {
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
     record Event(long seq, long time, byte[] key, byte[] version, Kind kind, long position, byte @Nullable [] before) {
         static Event read(Row row) throws SQLException {
-            row.begin();
+            row.startChecksum();
             var event = new Event(row.number(1), row.number(2), row.bytes(3), row.bytes(4),
                     Kind.values()[row.integer(5)],
                     row.number(6), row.bytesOrNull(7));
-            row.require("history", 8);
+            row.verifyChecksum("history", 8);
             return event;
         }
 
-        Event at(long corrected) {
+        Event withTime(long corrected) {
             return new Event(seq, corrected, key, version, kind, position, before);
         }
 
@@ -88,7 +88,7 @@ final class HistoryLog {
     /** What clients can edit of a version in place, apart from its ACL and lock. */
     record Editable(ObjectAttributes attributes, Tags tags, long modified) {
         static Editable of(Database file, VersionRow row) {
-            return new Editable(VersionTable.whole(file, row).head().attributes().visible(), row.value().tags(),
+            return new Editable(VersionTable.loadVersion(file, row).head().attributes().visible(), row.value().tags(),
                     row.value().modifiedMillis());
         }
     }
@@ -97,13 +97,13 @@ final class HistoryLog {
         return tx.origin().by().equals(ROLLBACK.by()) && tx.origin().way() != Origin.Way.DIRECT;
     }
 
-    static boolean logs(Transaction tx) {
-        return ProtectionRow.logs(tx) || (tx.header().level.isAtLeast(FormatLevel.V25) && isRollback(tx));
+    static boolean isEnabled(Transaction tx) {
+        return ProtectionRow.isLoggingHistory(tx) || (tx.header().level.isAtLeast(FormatLevel.V25) && isRollback(tx));
     }
 
     /** Logs a change of a version, and counts it for wave detection. */
-    static void changed(Transaction tx, Change.Kind kind, VersionRow row, boolean replaces) {
-        if (!logs(tx)) {
+    static void logChange(Transaction tx, Change.Kind kind, VersionRow row, boolean replaces) {
+        if (!isEnabled(tx)) {
             return;
         }
         switch (kind) {
@@ -135,23 +135,23 @@ final class HistoryLog {
     }
 
     /** Logs the removal of an overwritten version, which has no change of its own. */
-    static void replaced(Transaction tx, VersionRow row) {
-        if (logs(tx)) {
+    static void logOverwrite(Transaction tx, VersionRow row) {
+        if (isEnabled(tx)) {
             append(tx, row, Kind.REMOVED, null);
         }
     }
 
     static void beforeEdit(Transaction tx, VersionRow row) {
-        if (logs(tx)) {
+        if (isEnabled(tx)) {
             append(tx, row, Kind.EDITED, Cbor.encode(Editable.of(tx.file(), row)));
         }
     }
 
     private static void append(Transaction tx, VersionRow row, Kind kind, byte @Nullable [] before) {
-        long seq = last(tx.file()) + 1;
-        long ofRollback = HistoryNotes.exist(tx) ? -tx.stamp() : 0;
-        new Event(seq, HistoryClock.timeOfNextEvent(tx, seq), row.utf8(), row.raw(), kind,
-                isRollback(tx) ? ofRollback : tx.stamp(), before).store(tx);
+        long seq = lastSequence(tx.file()) + 1;
+        long ofRollback = HistoryNotes.exist(tx) ? -tx.nextStamp() : 0;
+        new Event(seq, HistoryClock.timeOfNextEvent(tx, seq), row.keyBytes(), row.rawId(), kind,
+                isRollback(tx) ? ofRollback : tx.nextStamp(), before).store(tx);
     }
 
     private static void count(Transaction tx, int overwrites, int deletes) {
@@ -167,7 +167,7 @@ final class HistoryLog {
             return commit.get();
         }
         List<byte[]> keys = keysOf(tx, old);
-        UnprotectedTable.remove(tx, old.raw());
+        UnprotectedTable.remove(tx, old.rawId());
         tx.header().protection = ProtectionRow.NONE;
         Outcome outcome;
         try {
@@ -176,19 +176,19 @@ final class HistoryLog {
             tx.header().protection = protection;
         }
         replaceVersion(tx, keys, old, next);
-        VersionTable.narrow(tx.file(), old.key(), next).ifPresent(row -> UnprotectedTable.add(tx, row, 0));
+        VersionTable.findRow(tx.file(), old.key(), next).ifPresent(row -> UnprotectedTable.add(tx, row, 0));
         return outcome;
     }
 
     /** Returns the present key of a version, and the key that it was written with. */
     static List<byte[]> keysOf(Transaction tx, VersionRow row) {
-        return List.of(row.utf8(),
-                Renames.find(tx.file(), row.version()).map(keys -> keys.origin().utf8()).orElse(row.utf8()));
+        return List.of(row.keyBytes(),
+                Renames.find(tx.file(), row.version()).map(keys -> keys.origin().utf8()).orElse(row.keyBytes()));
     }
 
     static void replaceVersion(Transaction tx, List<byte[]> keys, VersionRow old, VersionId next) {
         for (byte[] key : keys) {
-            tx.file().all("SELECT * FROM history WHERE key=? AND version=?", Event::read, key, old.raw())
+            tx.file().all("SELECT * FROM history WHERE key=? AND version=?", Event::read, key, old.rawId())
                     .forEach(event -> new Event(event.seq, event.time, event.key, Ids.raw(next), event.kind,
                             event.position, event.before).store(tx));
         }
@@ -201,9 +201,9 @@ final class HistoryLog {
                 : file.all("SELECT * FROM history WHERE key=? AND time>? ORDER BY seq", Event::read, key, time);
     }
 
-    static boolean anyUnder(Database file, byte[] prefix, long after) {
+    static boolean hasEventsUnder(Database file, byte[] prefix, long after) {
         return file.one("SELECT 1 FROM history WHERE key>=? AND key<? AND time>? LIMIT 1", _ -> true, prefix,
-                Ids.behind(prefix).orElse(KeyRange.BEHIND_ALL), after).isPresent();
+                Ids.prefixEnd(prefix).orElse(KeyRange.AFTER_ALL_KEYS), after).isPresent();
     }
 
     /** The keys that have changed at a time or later. */
@@ -216,16 +216,16 @@ final class HistoryLog {
 
     /** The other key that a renamed version had at a time. Empty if it did not exist then. */
     static Optional<ObjectKey> keyAt(Database file, VersionRow row, long time) {
-        for (byte[] key = row.utf8();;) {
+        for (byte[] key = row.keyBytes();;) {
             Optional<Event> first = file.one(
                     "SELECT * FROM history WHERE key=? AND version=? AND kind<>2 AND time>? ORDER BY seq LIMIT 1",
-                    Event::read, key, row.raw(), time);
+                    Event::read, key, row.rawId(), time);
             if (first.filter(event -> event.kind == Kind.REMOVED).isPresent()) {
                 return Optional.of(Ids.key(key));
             }
             Optional<Event> left = first.flatMap(added -> file.one(
                     "SELECT * FROM history WHERE seq<?1 AND seq>?1-?2 AND version=?3 AND kind=1 AND time>?4 ORDER BY seq DESC LIMIT 1",
-                    Event::read, added.seq, EVENTS_OF_A_RENAME, row.raw(), time));
+                    Event::read, added.seq, MAX_RENAME_EVENT_GAP, row.rawId(), time));
             if (left.isEmpty()) {
                 return Optional.empty();
             }
@@ -247,7 +247,7 @@ final class HistoryLog {
         return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25);
     }
 
-    static long last(Database file) {
+    static long lastSequence(Database file) {
         return file.one("SELECT max(seq) FROM history", row -> row.number(1)).orElseThrow();
     }
 
@@ -274,8 +274,8 @@ final class HistoryLog {
      * because their positions may have been given again.
      */
     static long lastUpToChange(Database file, long position, long since) {
-        long low = Math.max(0, first(file) - 1);
-        for (long high = last(file); low < high;) {
+        long low = Math.max(0, firstSequence(file) - 1);
+        for (long high = lastSequence(file); low < high;) {
             long middle = (low + high + 1) >>> 1;
             if (before(file, middle + 1).filter(event -> event.change() > position && event.time >= since).isEmpty()) {
                 low = middle;
@@ -290,19 +290,19 @@ final class HistoryLog {
         tx.file().update("DELETE FROM history WHERE seq>?", seq);
     }
 
-    private static long first(Database file) {
+    private static long firstSequence(Database file) {
         return file.one("SELECT min(seq) FROM history", row -> row.number(1)).orElseThrow();
     }
 
-    static boolean isTrimmedBehind(Database file, long seq) {
-        return first(file) > seq + 1;
+    static boolean isTrimmedAfter(Database file, long seq) {
+        return firstSequence(file) > seq + 1;
     }
 
     static Optional<Long> lastTimeUpTo(Database file, long time) {
         return file.one("SELECT time FROM history WHERE time<=? ORDER BY seq DESC LIMIT 1", row -> row.number(1), time);
     }
 
-    static Optional<Long> timeBehind(Database file, long seq) {
+    static Optional<Long> timeOfEventAfter(Database file, long seq) {
         return file.one("SELECT * FROM history WHERE seq>? ORDER BY seq LIMIT 1", Event::read, seq).map(Event::time);
     }
 
@@ -313,23 +313,23 @@ final class HistoryLog {
             return 0;
         }
         Database file = tx.file();
-        long keep = protection.keepAt(tx.passed());
-        long over = tx.passed() - (keep > 0 ? keep : Expiry.KEPT.toMillis());
-        long needed = Math.min(HistoryBatches.oldest(file).orElse(over), UnprotectedTable.oldest(file)
+        long keep = protection.retentionAt(tx.safeTime());
+        long over = tx.safeTime() - (keep > 0 ? keep : Expiry.UNDELETE_PERIOD.toMillis());
+        long needed = Math.min(HistoryBatches.oldest(file).orElse(over), UnprotectedTable.oldestWaitingTime(file)
                 .map(time -> Math.max(time, over - HistoryBatches.MAX_DELAY)).orElse(over));
         long before = Math.max(Math.min(over, needed), keep > 0 ? protection.since() : 0);
-        long first = first(file);
+        long first = firstSequence(file);
         // The last event stays, so that no number is given twice.
-        long bound = Math.min(first + TRIMMED_AT_ONCE, last(file));
+        long bound = Math.min(first + TRIM_BATCH_SIZE, lastSequence(file));
         long end = file
                 .one("SELECT seq FROM history WHERE seq<? AND time>=? ORDER BY seq LIMIT 1", row -> row.number(1),
                         bound, before)
                 .orElse(bound);
         if (end > first) {
-            protection.since(file.one("SELECT max(time) FROM history WHERE seq<?", row -> row.number(1), end)
+            protection.withStart(file.one("SELECT max(time) FROM history WHERE seq<?", row -> row.number(1), end)
                     .orElseThrow()).store(tx);
             file.update("DELETE FROM history WHERE seq<?", end);
-            HistoryActivity.trim(tx, Math.min(over, tx.passed() - MIN_ACTIVITY));
+            HistoryActivity.trim(tx, Math.min(over, tx.safeTime() - MIN_ACTIVITY_RETENTION));
             HistoryClock.trim(tx, end);
         }
         return end - first;

@@ -43,11 +43,11 @@ record HistoryNotes<T>(String kind, Class<T> type) {
     }
 
     private T read(Row row) throws SQLException {
-        row.begin();
+        row.startChecksum();
         row.text(1);
         row.number(2);
         byte[] value = row.bytes(3);
-        row.require("history_note", 4);
+        row.verifyChecksum("history_note", 4);
         return Cbor.decode(value, type);
     }
 

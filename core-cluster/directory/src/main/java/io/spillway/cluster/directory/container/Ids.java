@@ -57,12 +57,12 @@ final class Ids {
     }
 
     /** Returns the smallest byte string greater than this one. */
-    static byte[] next(byte[] bytes) {
+    static byte[] successor(byte[] bytes) {
         return Arrays.copyOf(bytes, bytes.length + 1);
     }
 
     /** Returns the smallest byte string greater than all that begin with {@code prefix}, if there is one. */
-    static Optional<byte[]> behind(byte[] prefix) {
+    static Optional<byte[]> prefixEnd(byte[] prefix) {
         for (int last = prefix.length - 1; last >= 0; last--) {
             if (prefix[last] != (byte) 0xff) {
                 byte[] next = Arrays.copyOf(prefix, last + 1);

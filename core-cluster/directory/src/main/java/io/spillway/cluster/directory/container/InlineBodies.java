@@ -15,7 +15,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 
 /** Controls which bytes of inline objects a backup holds. Nobody else may have a backup open while it is edited. */
 public final class InlineBodies {
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
     private static final byte[] FIRST = new byte[0];
 
     private InlineBodies() {}
@@ -39,7 +39,7 @@ public final class InlineBodies {
             file.execute(
                     "PRAGMA journal_mode=OFF; PRAGMA synchronous=OFF; PRAGMA secure_delete=FAST; PRAGMA cache_size=-8192");
             file.update("BEGIN");
-            for (List<Moved> page = moved(file, FIRST); !page.isEmpty(); page = moved(file, page.getLast().intent)) {
+            for (List<MovedBody> page = listMoved(file, FIRST); !page.isEmpty(); page = listMoved(file, page.getLast().intent)) {
                 omit(file, page, target);
             }
             file.execute("PRAGMA incremental_vacuum");
@@ -55,32 +55,32 @@ public final class InlineBodies {
         if (!tx.header().level.isAtLeast(FormatLevel.V26)) {
             return;
         }
-        for (MetachunkTable.Stored row : MetachunkTable.rows(tx.file(), version.raw())) {
+        for (MetachunkTable.MetachunkRow row : MetachunkTable.rows(tx.file(), version.rawId())) {
             if (row.body() != null) {
                 tx.file().update("UPDATE body SET bytes=bytes WHERE id=?", row.body());
                 row.replace(tx, row);
-                VersionTable.kept(tx.file(), version.key(), version.version()).ifPresent(now -> now.update(tx));
+                VersionTable.findRowAnywhere(tx.file(), version.key(), version.version()).ifPresent(now -> now.update(tx));
             }
         }
     }
 
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the array never leaves this class
-    private record Moved(byte[] intent, long pack, long body) {}
+    private record MovedBody(byte[] intent, long pack, long body) {}
 
-    private static List<Moved> moved(Database file, byte[] after) {
+    private static List<MovedBody> listMoved(Database file, byte[] after) {
         return file.all("""
                 SELECT i.id, m.pack, m.body FROM intent i CROSS JOIN metachunk m ON m.owner=i.version
                 WHERE i.open=1 AND i.id>? AND i.change_sequence>0 AND m.pack IS NOT NULL AND m.body IS NOT NULL
-                ORDER BY i.id LIMIT ?""", row -> new Moved(row.bytes(1), row.number(2), row.number(3)), after, PAGE);
+                ORDER BY i.id LIMIT ?""", row -> new MovedBody(row.bytes(1), row.number(2), row.number(3)), after, PAGE_SIZE);
     }
 
-    private static void omit(Database file, List<Moved> page, String target) {
+    private static void omit(Database file, List<MovedBody> page, String target) {
         Map<Long, Boolean> inTarget = new HashMap<>();
         boolean _ = file.inBatch(() -> {
-            for (Moved moved : page) {
+            for (MovedBody moved : page) {
                 if (inTarget
                         .computeIfAbsent(moved.pack,
-                                pack -> ProofTable.find(file, pack).filter(held -> held.proof().doubt().isEmpty()
+                                pack -> VerificationTable.find(file, pack).filter(held -> held.proof().doubt().isEmpty()
                                         && List.of(held.object().target().split("\\+")).contains(target))
                                         .isPresent())) {
                     file.write(MetachunkTable.DELETE_BODY, moved.body);
@@ -103,9 +103,9 @@ public final class InlineBodies {
                 file.update("BEGIN");
                 // An increment has no index that would order former versions by their IDs.
                 file.execute("CREATE UNIQUE INDEX IF NOT EXISTS former_version ON former (version)");
-                noteFree(file, rule, (key, id) -> VersionTable.behind(file, key, id, PAGE));
-                noteFree(file, rule, (_, id) -> FormerTable.behind(file, id, PAGE));
-                noteFree(file, rule, (_, id) -> ExpiredTable.behind(file, id, PAGE));
+                markExportable(file, rule, (key, id) -> VersionTable.listAfter(file, key, id, PAGE_SIZE));
+                markExportable(file, rule, (_, id) -> NoncurrentTable.listAfter(file, id, PAGE_SIZE));
+                markExportable(file, rule, (_, id) -> ExpiredTable.listAfter(file, id, PAGE_SIZE));
                 file.execute("UPDATE body SET bytes=x'' WHERE id NOT IN free; DROP TABLE free");
                 file.update("COMMIT");
                 // The former bytes would stay readable in unused parts of pages.
@@ -118,15 +118,15 @@ public final class InlineBodies {
         }
     }
 
-    private static void noteFree(Database file, InlineObjects.Unheld rule,
+    private static void markExportable(Database file, InlineObjects.Unheld rule,
             BiFunction<byte[], byte[], List<VersionRow>> after) {
         for (List<VersionRow> page = after.apply(FIRST, FIRST); !page.isEmpty(); page = after
-                .apply(page.getLast().utf8(), page.getLast().raw())) {
+                .apply(page.getLast().keyBytes(), page.getLast().rawId())) {
             for (VersionRow version : page) {
                 List<Long> bodies = file.all("SELECT b.id FROM metachunk m JOIN body b ON b.id=m.body WHERE m.owner=?",
-                        row -> row.number(1), version.raw());
+                        row -> row.number(1), version.rawId());
                 if (!bodies.isEmpty()
-                        && !rule.held().test(CandidatePage.candidate(file, version, false), version.current())) {
+                        && !rule.held().test(CandidatePage.candidate(file, version, false), version.isCurrent())) {
                     bodies.forEach(body -> file.update("INSERT OR IGNORE INTO free VALUES (?)", body));
                 }
             }
@@ -143,7 +143,7 @@ public final class InlineBodies {
     }
 
     /** Adds the missing bytes that another full backup of the same bucket has. */
-    public static void fill(Path backup, Path other) {
+    public static void fillMissing(Path backup, Path other) {
         try (Database file = Database.open(backup, ContainerSchema.FORMAT)) {
             file.update("ATTACH ? AS other", other.toString());
             file.execute(

@@ -29,9 +29,9 @@ import io.spillway.cluster.directory.command.Cbor;
  * such as intermediate states and recalls, use CBOR.
  */
 final class IntentCodec {
-    private static final int USUAL = 640;
+    private static final int INITIAL_BUFFER_BYTES = 640;
     private static final HexFormat HEX = HexFormat.of();
-    private static final int OTHER = 0;
+    private static final int CBOR_TAG = 0;
     private static final int BY_RULE = 1;
     private static final int TIER = 1;
     private static final int PLANNED = 1;
@@ -39,25 +39,25 @@ final class IntentCodec {
     private static final int RELEASED = 3;
 
     /** The length of a SHA-256 digest, and so of a container reference. */
-    private static final int DIGEST = 32;
+    private static final int DIGEST_BYTES = 32;
 
     private IntentCodec() {}
 
     /** Encodes a generation without its version ID, which has its own column. */
     static byte[] encode(Generation generation) {
         byte[] key = generation.key().utf8();
-        return ByteBuffer.allocate(Long.BYTES + DIGEST + key.length).putLong(generation.length())
+        return ByteBuffer.allocate(Long.BYTES + DIGEST_BYTES + key.length).putLong(generation.length())
                 .put(HEX.parseHex(generation.digest())).put(key).array();
     }
 
-    static Generation generation(VersionId version, byte[] body) {
-        int key = Long.BYTES + DIGEST;
+    static Generation decodeGeneration(VersionId version, byte[] body) {
+        int key = Long.BYTES + DIGEST_BYTES;
         return new Generation(Ids.key(Arrays.copyOfRange(body, key, body.length)), version,
                 ByteBuffer.wrap(body).getLong(), HEX.formatHex(body, Long.BYTES, key));
     }
 
     static byte[] encode(Course course) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(INITIAL_BUFFER_BYTES);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             out.write(HEX.parseHex(course.container().value()));
             writeCause(out, course.cause());
@@ -69,9 +69,9 @@ final class IntentCodec {
         return bytes.toByteArray();
     }
 
-    static Course course(byte[] bytes) {
+    static Course decodeCourse(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
-            return new Course(new ContainerRef(HEX.formatHex(in.readNBytes(DIGEST))), readCause(in), readMovement(in),
+            return new Course(new ContainerRef(HEX.formatHex(in.readNBytes(DIGEST_BYTES))), readCause(in), readMovement(in),
                     readState(in));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot decode a cohort", e);
@@ -86,14 +86,14 @@ final class IntentCodec {
             out.writeUTF(rule);
             writeInstant(out, instant);
         } else {
-            writeOther(out, Cbor.encode(cause, Cause.class));
+            writeCbor(out, Cbor.encode(cause, Cause.class));
         }
     }
 
     private static Cause readCause(DataInputStream in) throws IOException {
         return in.readByte() == BY_RULE
                 ? new Cause.ByRule(in.readUTF(), in.readLong(), in.readUTF(), readInstant(in))
-                : Cbor.decode(readOther(in), Cause.class);
+                : Cbor.decode(readCbor(in), Cause.class);
     }
 
     private static void writeMovement(DataOutputStream out, Movement movement) throws IOException {
@@ -106,7 +106,7 @@ final class IntentCodec {
             out.writeInt(kept.getNano());
             writeOptional(out, from);
         } else {
-            writeOther(out, Cbor.encode(movement, Movement.class));
+            writeCbor(out, Cbor.encode(movement, Movement.class));
         }
     }
 
@@ -114,7 +114,7 @@ final class IntentCodec {
         return in.readByte() == TIER
                 ? new Movement.Tier(in.readUTF(), in.readUTF(), in.readUTF(),
                         Duration.ofSeconds(in.readLong(), in.readInt()), readOptional(in))
-                : Cbor.decode(readOther(in), Movement.class);
+                : Cbor.decode(readCbor(in), Movement.class);
     }
 
     private static void writeState(DataOutputStream out, TransitionState state) throws IOException {
@@ -133,7 +133,7 @@ final class IntentCodec {
                 writeEvidence(out, evidence);
             }
             case TransitionState.Committed _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _,TransitionState.Recalled _,TransitionState.Abandoned _ ->
-                writeOther(out, Cbor.encode(state, TransitionState.class));
+                writeCbor(out, Cbor.encode(state, TransitionState.class));
         }
     }
 
@@ -142,13 +142,13 @@ final class IntentCodec {
             case PLANNED -> new TransitionState.Planned();
             case COMMITTED -> new TransitionState.Committed(readRemote(in), readEvidence(in), readInstant(in));
             case RELEASED -> new TransitionState.Released(readRemote(in), readEvidence(in));
-            default -> Cbor.decode(readOther(in), TransitionState.class);
+            default -> Cbor.decode(readCbor(in), TransitionState.class);
         };
     }
 
     /** Encodes a remote object for the pack table. */
     static byte[] encode(RemoteObject remote) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL);
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(INITIAL_BUFFER_BYTES);
         try (DataOutputStream out = new DataOutputStream(bytes)) {
             writeRemote(out, remote);
         } catch (IOException e) {
@@ -157,7 +157,7 @@ final class IntentCodec {
         return bytes.toByteArray();
     }
 
-    static RemoteObject remote(byte[] bytes) {
+    static RemoteObject decodeRemote(byte[] bytes) {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
             return readRemote(in);
         } catch (IOException e) {
@@ -211,13 +211,13 @@ final class IntentCodec {
         return in.readBoolean() ? Optional.of(in.readUTF()) : Optional.empty();
     }
 
-    private static void writeOther(DataOutputStream out, byte[] cbor) throws IOException {
-        out.writeByte(OTHER);
+    private static void writeCbor(DataOutputStream out, byte[] cbor) throws IOException {
+        out.writeByte(CBOR_TAG);
         out.writeInt(cbor.length);
         out.write(cbor);
     }
 
-    private static byte[] readOther(DataInputStream in) throws IOException {
+    private static byte[] readCbor(DataInputStream in) throws IOException {
         return in.readNBytes(in.readInt());
     }
 }

@@ -53,7 +53,7 @@ import io.spillway.cluster.directory.container.VersionRow.Placement;
 
 /** Plans and advances intents. {@link Relocation} applies each step's effect on the version. */
 final class IntentCommands {
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
 
     private IntentCommands() {}
 
@@ -68,14 +68,14 @@ final class IntentCommands {
                 Optional<VersionRow> version = rows.takeVersion(plan.generation())
                         .filter(row -> row.key().equals(plan.generation().key()));
                 if (version.isPresent() && version.get().value().metachunks() > 0
-                        && startsFrom(tx, version.get(), command)
+                        && canStartMove(tx, version.get(), command)
                         && (free.remove(version.get().version())
-                                || isFree(tx, intents, version.get(), command.movement()))) {
+                                || tryClaimVersion(tx, intents, version.get(), command.movement()))) {
                     var intent = new Intent(plan.intent(), command.container(), plan.generation(), command.cause(),
                             command.movement(), tx.instant(), new Planned());
                     intents.insert(intent);
-                    if (isThere(version.get(), command.movement())) {
-                        commitCopy(by(tx, intent), intents, intent, version.get());
+                    if (isAlreadyInTarget(version.get(), command.movement())) {
+                        commitCopy(withOriginOf(tx, intent), intents, intent, version.get());
                     }
                     planned.add(plan.intent());
                 }
@@ -97,16 +97,16 @@ final class IntentCommands {
         try (var intents = new IntentTable.Writer(tx)) {
             var rows = BatchRows.ofIntents(tx, intents, command.intents());
             for (int i = 0; i < command.intents().size(); i++) {
-                Optional<IntentTable.Stored> stored = rows.takeIntent(command.intents().get(i));
-                Optional<Intent> intent = stored.map(IntentTable.Stored::intent)
+                Optional<IntentTable.IntentRow> stored = rows.takeIntent(command.intents().get(i));
+                Optional<Intent> intent = stored.map(IntentTable.IntentRow::intent)
                         .filter(found -> found.state() instanceof Planned && found.movement() instanceof Movement.Tier);
                 Optional<VersionRow> version = intent.flatMap(found -> rows.takeVersion(found.generation()));
                 if (version.isPresent() && version.get().value().metachunks() == 1) {
-                    Relocation.Tiered tiered = Relocation.toTarget(by(tx, intent.get()), version.get(),
+                    Relocation.Tiered tiered = Relocation.commitToTarget(withOriginOf(tx, intent.get()), version.get(),
                             rows.takeMetachunks(version.get()), pack.id(),
                             List.of(command.places().get(i)), (Movement.Tier) intent.get().movement());
                     intents.commit(stored.orElseThrow(),
-                            at(intent.get(), new Committed(command.remote(), command.evidence(),
+                            withState(intent.get(), new Committed(command.remote(), command.evidence(),
                                     command.releaseDue(), tiered.former())),
                             tiered.change());
                     taken.add(intent.get().id());
@@ -123,32 +123,32 @@ final class IntentCommands {
      * backups reference them.
      */
     static Outcome repack(Transaction tx, Repack command) {
-        Optional<GarbageNote> expected = GarbageTable.expected(tx, command.expected(), command.remote().key());
+        Optional<GarbageNote> expected = GarbageTable.findUncommittedPack(tx, command.expected(), command.remote().key());
         if (expected.isEmpty()) {
             return new Outcome.Moved(0);
         }
-        long pack = PackTable.next(tx.file());
+        long pack = PackTable.nextId(tx.file());
         Set<String> formers = new HashSet<>(command.others().orElse(List.of()));
         formers.add(command.former());
         Share moved = Share.NONE;
         Map<Long, Share> leaving = new TreeMap<>();
         try (var intents = new IntentTable.Writer(tx)) {
             for (InPack each : command.versions()) {
-                Optional<VersionRow> version = VersionTable.kept(tx.file(), each.key(), each.version())
+                Optional<VersionRow> version = VersionTable.findRowAnywhere(tx.file(), each.key(), each.version())
                         .filter(found -> found.value().placement() != Placement.LOCAL);
-                long there = version.isPresent() ? MetachunkTable.pack(tx.file(), version.get().raw()) : 0;
+                long there = version.isPresent() ? MetachunkTable.pack(tx.file(), version.get().rawId()) : 0;
                 // Another rewrite, or a recall and a move, may have been quicker.
                 if (version.isPresent() && formers.contains(PackTable.get(tx.file(), there).object().key())) {
-                    leaving.merge(there, MetachunkTable.share(tx.file(), version.get().raw()), Share::plus);
-                    MetachunkTable.setRemote(tx, version.get().raw(), pack, List.of(each.place()));
+                    leaving.merge(there, MetachunkTable.share(tx.file(), version.get().rawId()), Share::plus);
+                    MetachunkTable.setRemote(tx, version.get().rawId(), pack, List.of(each.place()));
                     if (version.get().value().placement() == Placement.REMOTE) {
-                        VersionTable.place(tx, version.get(), Placement.REMOTE, command.remote().target(),
+                        VersionTable.setPlacement(tx, version.get(), Placement.REMOTE, command.remote().target(),
                                 command.storageClass());
                     }
-                    intents.repack(version.get().raw(), command.remote(), command.storageClass(),
+                    intents.repack(version.get().rawId(), command.remote(), command.storageClass(),
                             command.evidence());
                     // Log a change, because backups without it become useless once the old pack is deleted.
-                    tx.record(Change.Kind.TIERED, version.get());
+                    tx.recordChange(Change.Kind.TIERED, version.get());
                     moved = moved.plus(new Share(1, each.place().length()));
                 }
             }
@@ -158,9 +158,9 @@ final class IntentCommands {
             PackTable.insert(tx, pack, command.remote(), command.evidence(), moved,
                     PackEntry.bytes(command.versions().stream().map(InPack::place).toList()),
                     Optional.of(command.deadUntil()).filter(_ -> left > 0));
-            GarbageTable.forget(tx, expected.get().id());
+            GarbageTable.deleteNote(tx, expected.get().id());
             leaving.forEach((former, share) -> GarbageTable.noteShare(tx, former, share, Optional.empty(),
-                    tx.after(command.graces().remote())));
+                    tx.timeAfter(command.graces().remote())));
         }
         return new Outcome.Moved(moved.versions());
     }
@@ -170,32 +170,32 @@ final class IntentCommands {
      * interrupted move is found again.
      */
     static Outcome moveCopy(Transaction tx, MoveCopy command) {
-        Optional<PackTable.Stored> pack = PackTable.find(tx.file(), command.pack())
+        Optional<PackTable.PackRow> pack = PackTable.find(tx.file(), command.pack())
                 .filter(found -> found.object().equals(command.former()));
-        Optional<GarbageNote> expected = GarbageTable.expected(tx, command.expected(), command.key());
+        Optional<GarbageNote> expected = GarbageTable.findUncommittedPack(tx, command.expected(), command.key());
         if (pack.isEmpty() || expected.isEmpty()) {
             return new Outcome.Moved(0);
         }
         try (var intents = new IntentTable.Writer(tx)) {
             for (InPlace each : command.versions()) {
-                VersionTable.kept(tx.file(), each.key(), each.version())
+                VersionTable.findRowAnywhere(tx.file(), each.key(), each.version())
                         .filter(found -> found.value().placement() == Placement.REMOTE
                                 || found.value().placement() == Placement.BOTH)
-                        .filter(found -> MetachunkTable.pack(tx.file(), found.raw()) == command.pack())
+                        .filter(found -> MetachunkTable.pack(tx.file(), found.rawId()) == command.pack())
                         .ifPresent(version -> {
                             boolean only = version.value().placement() == Placement.REMOTE;
-                            VersionTable.place(tx, version, version.value().placement(), command.remote().target(),
+                            VersionTable.setPlacement(tx, version, version.value().placement(), command.remote().target(),
                                     only ? command.storageClass() : null);
-                            intents.repack(version.raw(), command.remote(), command.storageClass(),
+                            intents.repack(version.rawId(), command.remote(), command.storageClass(),
                                     command.evidence());
-                            tx.record(Change.Kind.TIERED, version);
+                            tx.recordChange(Change.Kind.TIERED, version);
                         });
             }
         }
         command.left().ifPresent(left -> {
-            PackTable.rename(tx, pack.get(), command.remote(), command.evidence());
-            GarbageTable.forget(tx, expected.get().id());
-            GarbageTable.noteAlone(tx, left, tx.after(command.graces().remote()));
+            PackTable.updateLocation(tx, pack.get(), command.remote(), command.evidence());
+            GarbageTable.deleteNote(tx, expected.get().id());
+            GarbageTable.noteUnsharedObject(tx, left, tx.timeAfter(command.graces().remote()));
         });
         return new Outcome.Moved(1);
     }
@@ -204,11 +204,11 @@ final class IntentCommands {
     static Outcome release(Transaction tx, ReleaseIntents command) {
         List<IntentId> taken = new ArrayList<>();
         Map<Long, Long> left = new TreeMap<>();
-        var released = new GarbageTable.Released();
+        var released = new GarbageTable.ChunkBatch();
         try (var intents = new IntentTable.Writer(tx)) {
             var rows = BatchRows.ofIntents(tx, intents, command.intents());
             for (IntentId id : command.intents()) {
-                Optional<IntentTable.Stored> stored = rows.takeIntent(id)
+                Optional<IntentTable.IntentRow> stored = rows.takeIntent(id)
                         .filter(found -> found.change() <= tx.header().backupSequence);
                 // Deleting a version also deletes its committed intent, so the version exists.
                 if (stored.isPresent() && stored.get().intent().state() instanceof Committed committed
@@ -216,17 +216,17 @@ final class IntentCommands {
                     Intent intent = stored.get().intent();
                     VersionRow version = rows.takeVersion(intent.generation()).orElseThrow();
                     var tier = (Movement.Tier) intent.movement();
-                    Relocation.toRemote(by(tx, intent), version, rows.takeMetachunks(version), tier.target(),
+                    Relocation.releaseLocal(withOriginOf(tx, intent), version, rows.takeMetachunks(version), tier.target(),
                             tier.storageClass(), released);
-                    intents.store(stored.get(), at(intent, committed.release(command.again())));
+                    intents.store(stored.get(), withState(intent, committed.release(command.again())));
                     committed.former().ifPresent(former -> left.merge(former.pack(), 1L, Long::sum));
                     taken.add(id);
                 }
             }
         }
-        released.note(tx);
-        left.forEach((pack, versions) -> GarbageTable.noteFormer(tx, pack, versions,
-                tx.after(command.graces().remote())));
+        released.flush(tx);
+        left.forEach((pack, versions) -> GarbageTable.notePreviousLocation(tx, pack, versions,
+                tx.timeAfter(command.graces().remote())));
         BackupJournal.stopIfOutgrown(tx);
         return new Outcome.Taken(taken, tx.instant());
     }
@@ -235,34 +235,34 @@ final class IntentCommands {
      * Returns whether a new intent can be planned. A protection copy abandons a rule's unstarted move, whose window may
      * be closed; the next run plans it again.
      */
-    private static boolean isFree(Transaction tx, IntentTable.Writer intents, VersionRow version, Movement movement) {
+    private static boolean tryClaimVersion(Transaction tx, IntentTable.Writer intents, VersionRow version, Movement movement) {
         if (!IntentTable.hasOpen(tx.file(), version.version())) {
             return true;
         }
-        Optional<IntentTable.Stored> waiting = intents.open(version.raw())
-                .filter(open -> movement instanceof Movement.Tier tier && tier.copies()
+        Optional<IntentTable.IntentRow> waiting = intents.findOpen(version.rawId())
+                .filter(open -> movement instanceof Movement.Tier tier && tier.makesProtectionCopy()
                         && open.intent().state() instanceof Planned && open.intent().cause() instanceof Cause.ByRule);
         waiting.ifPresent(
-                open -> intents.store(open, at(open.intent(), new Abandoned(Abandoned.COPIED_FIRST))));
+                open -> intents.store(open, withState(open.intent(), new Abandoned(Abandoned.COPIED_FIRST))));
         return waiting.isPresent();
     }
 
     /** Returns whether the version already has a protection copy in the movement's target. */
-    private static boolean isThere(VersionRow version, Movement movement) {
+    private static boolean isAlreadyInTarget(VersionRow version, Movement movement) {
         return version.value().placement() == Placement.BOTH && movement instanceof Movement.Tier tier
                 && tier.target().equals(version.value().target());
     }
 
     /** Commits a move without an upload. Its release verifies the copy again. */
     private static void commitCopy(Transaction tx, IntentTable.Writer intents, Intent intent, VersionRow version) {
-        RemoteObjects.Held copy = ProofTable.holding(tx.file(), version.raw()).orElseThrow();
-        intents.commit(intents.stored(intent.id()).orElseThrow(),
-                at(intent, new Committed(copy.object(), copy.first(),
+        RemoteObjects.Held copy = VerificationTable.findByVersion(tx.file(), version.rawId()).orElseThrow();
+        intents.commit(intents.load(intent.id()).orElseThrow(),
+                withState(intent, new Committed(copy.object(), copy.first(),
                         tx.instant().plus(((Movement.Tier) intent.movement()).keepLocal()))),
-                tx.record(Change.Kind.TIERED, version));
+                tx.recordChange(Change.Kind.TIERED, version));
     }
 
-    private static boolean startsFrom(Transaction tx, VersionRow version, PlanIntents command) {
+    private static boolean canStartMove(Transaction tx, VersionRow version, PlanIntents command) {
         // Below level 25, a version in both places always has an open intent.
         boolean copied = version.value().placement() == Placement.BOTH && tx.header().level.isAtLeast(FormatLevel.V25);
         return switch (command.movement()) {
@@ -270,16 +270,16 @@ final class IntentCommands {
                     && tier.from().get().equals(version.value().target())
                     && !tier.target().equals(version.value().target());
             case Movement.Tier tier -> version.value().placement() == Placement.LOCAL
-                    || (copied && !(tier.copies() && isThere(version, tier)));
-            case Movement.Recall _ -> command.cause().names(Cause.ByRequest.REFETCH)
+                    || (copied && !(tier.makesProtectionCopy() && isAlreadyInTarget(version, tier)));
+            case Movement.Recall _ -> command.cause().isRequest(Cause.ByRequest.REFETCH)
                     ? copied
                     : version.value().placement() == Placement.REMOTE;
         };
     }
 
     /** The version row, if it is exactly this generation. */
-    static Optional<VersionRow> generation(Transaction tx, Generation wanted) {
-        return VersionTable.kept(tx.file(), wanted.key(), wanted.version())
+    static Optional<VersionRow> findGeneration(Transaction tx, Generation wanted) {
+        return VersionTable.findRowAnywhere(tx.file(), wanted.key(), wanted.version())
                 .filter(found -> found.size() == wanted.length() && found.digest().equals(wanted.digest()));
     }
 
@@ -287,40 +287,40 @@ final class IntentCommands {
      * Abandons recalls in progress without recording their chunks as garbage. A recall may have been committed after
      * this backup, and its chunks may be the object's only data.
      */
-    static void giveUpRecallsUnheard(Transaction tx) {
+    static void abandonRecallsKeepingChunks(Transaction tx) {
         forEachOpen(tx, intent -> {
             if (intent.state() instanceof Fetching || intent.state() instanceof Fetched) {
-                IntentTable.store(tx, at(intent, new Abandoned("the node was lost during the recall")));
+                IntentTable.store(tx, withState(intent, new Abandoned("the node was lost during the recall")));
             }
         });
     }
 
     /** Releases committed versions whose local data is lost, leaving them in their target only. */
-    static void releaseLost(Transaction tx, VolumesAtHand volumes) {
+    static void releaseLost(Transaction tx, AvailableVolumes volumes) {
         forEachOpen(tx, intent -> {
             if (intent.state() instanceof Committed committed) {
-                generation(tx, intent.generation())
-                        .filter(version -> MetachunkTable.of(tx.file(), version.raw()).stream()
-                                .map(Metachunk::location).anyMatch(volumes::isLostHere))
+                findGeneration(tx, intent.generation())
+                        .filter(version -> MetachunkTable.of(tx.file(), version.rawId()).stream()
+                                .map(Metachunk::location).anyMatch(volumes::isLostLocally))
                         .ifPresent(version -> {
-                            Relocation.toRemote(tx, version, (Movement.Tier) intent.movement());
-                            IntentTable.store(tx, at(intent, committed.release(committed.evidence())));
+                            Relocation.releaseLocal(tx, version, (Movement.Tier) intent.movement());
+                            IntentTable.store(tx, withState(intent, committed.release(committed.evidence())));
                         });
             }
         });
     }
 
     /** Abandons the open move of a version whose local data is lost. */
-    static void giveUpMove(Transaction tx, VersionId version) {
+    static void abandonMove(Transaction tx, VersionId version) {
         IntentTable.latest(tx.file(), version).filter(latest -> latest.state() instanceof TransitionState.Open)
                 .ifPresent(open -> {
-                    Relocation.leave(tx, open);
-                    IntentTable.store(tx, at(open, new Abandoned("its local bytes were lost with the node")));
+                    Relocation.discardAttempt(tx, open);
+                    IntentTable.store(tx, withState(open, new Abandoned("its local bytes were lost with the node")));
                 });
     }
 
     /** Abandons all open intents, and reverts committed moves. */
-    static void giveUpAll(Transaction tx, String reason, Graces graces) {
+    static void abandonAll(Transaction tx, String reason, Graces graces) {
         forEachOpen(tx, intent -> {
             Advance _ = advance(tx, intent, new Abandoned(reason), graces);
         });
@@ -331,45 +331,45 @@ final class IntentCommands {
                 advance(tx, command.intent(), command.next(), command.graces()));
     }
 
-    private static Advance advance(Transaction tx, Intent believed, TransitionState next, Graces graces) {
-        Optional<Intent> stored = IntentTable.find(tx.file(), believed.id());
+    private static Advance advance(Transaction tx, Intent expectedIntent, TransitionState next, Graces graces) {
+        Optional<Intent> stored = IntentTable.find(tx.file(), expectedIntent.id());
         if (stored.isEmpty()) {
             return new Advance.Superseded("the object version is gone, and its intent with it");
         }
-        if (!stored.get().equals(believed) || !follows(believed.state(), next, believed.movement())) {
+        if (!stored.get().equals(expectedIntent) || !isValidTransition(expectedIntent.state(), next, expectedIntent.movement())) {
             return new Advance.Conflict(stored.get());
         }
-        Optional<VersionRow> version = generation(tx, believed.generation());
+        Optional<VersionRow> version = findGeneration(tx, expectedIntent.generation());
         if (version.isEmpty() && !(next instanceof Abandoned)) {
             String reason = "the object was overwritten or deleted";
-            Relocation.leave(tx, believed);
-            IntentTable.store(tx, at(believed, new Abandoned(reason)));
+            Relocation.discardAttempt(tx, expectedIntent);
+            IntentTable.store(tx, withState(expectedIntent, new Abandoned(reason)));
             return new Advance.Superseded(reason);
         }
-        Advance advance = apply(by(tx, believed), believed, version, next, graces);
+        Advance advance = apply(withOriginOf(tx, expectedIntent), expectedIntent, version, next, graces);
         if (advance instanceof Advance.Advanced && version.isPresent()
-                && !version.get().key().equals(believed.generation().key())) {
+                && !version.get().key().equals(expectedIntent.generation().key())) {
             IntentTable.rekey(tx, version.get());
-            return new Advance.Advanced(IntentTable.find(tx.file(), believed.id()).orElseThrow());
+            return new Advance.Advanced(IntentTable.find(tx.file(), expectedIntent.id()).orElseThrow());
         }
         return advance;
     }
 
     /** Returns the transaction with the intent's policy, if any, as the origin of its changes. */
-    static Transaction by(Transaction tx, Intent intent) {
+    static Transaction withOriginOf(Transaction tx, Intent intent) {
         return switch (intent.cause()) {
-            case Cause.ByRule rule -> tx.by(new Origin("policy " + rule.policy(), Origin.Way.RULE));
+            case Cause.ByRule rule -> tx.withOrigin(new Origin("policy " + rule.policy(), Origin.Way.RULE));
             case Cause.ByRequest _ -> tx;
         };
     }
 
     private static Advance apply(Transaction tx, Intent intent, Optional<VersionRow> version, TransitionState next,
             Graces graces) {
-        Intent after = at(intent, next);
+        Intent after = withState(intent, next);
         switch (next) {
             case Uploading(var attempt, var _) when intent.state() instanceof Attempted former
                     && !former.attempt().equals(attempt) ->
-                Relocation.leave(tx, intent);
+                Relocation.discardAttempt(tx, intent);
             case Planned _,Uploading _,Uploaded _,Verified _,Fetching _,Fetched _ -> {
                 // Only the row changes.
             }
@@ -378,12 +378,12 @@ final class IntentCommands {
                 if (verified.entries().size() != version.orElseThrow().value().metachunks()) {
                     return new Advance.Conflict(intent);
                 }
-                Relocation.Tiered tiered = Relocation.toTarget(tx, version.get(), verified.entries(), committed,
+                Relocation.Tiered tiered = Relocation.commitToTarget(tx, version.get(), verified.entries(), committed,
                         (Movement.Tier) intent.movement());
-                Intent there = at(intent, new Committed(committed.remote(), committed.evidence(),
+                Intent there = withState(intent, new Committed(committed.remote(), committed.evidence(),
                         committed.releaseDue(), tiered.former()));
                 try (var intents = new IntentTable.Writer(tx)) {
-                    intents.commit(intents.stored(intent.id()).orElseThrow(), there, tiered.change());
+                    intents.commit(intents.load(intent.id()).orElseThrow(), there, tiered.change());
                 }
                 return new Advance.Advanced(there);
             }
@@ -391,9 +391,9 @@ final class IntentCommands {
                 if (tx.header().backupSequence < IntentTable.lastCommit(tx.file(), List.of(intent.id()))) {
                     return new Advance.NotBackedUp();
                 }
-                Relocation.toRemote(tx, version.orElseThrow(), (Movement.Tier) intent.movement());
+                Relocation.releaseLocal(tx, version.orElseThrow(), (Movement.Tier) intent.movement());
                 ((Committed) intent.state()).former().ifPresent(
-                        former -> GarbageTable.noteFormer(tx, former.pack(), 1, tx.after(graces.remote())));
+                        former -> GarbageTable.notePreviousLocation(tx, former.pack(), 1, tx.timeAfter(graces.remote())));
             }
             case Recalled _ -> {
                 Fetched fetched = (Fetched) intent.state();
@@ -401,27 +401,27 @@ final class IntentCommands {
                 if (WriteTable.refuseCommit(WriteTable.state(tx.file(), write)).isPresent()) {
                     // The orphan sweep aborted the write, so its chunk files may be gone.
                     String reason = "the write of the recall was given up meanwhile";
-                    Relocation.leave(tx, intent);
-                    IntentTable.store(tx, at(intent, new Abandoned(reason)));
+                    Relocation.discardAttempt(tx, intent);
+                    IntentTable.store(tx, withState(intent, new Abandoned(reason)));
                     return new Advance.Superseded(reason);
                 }
-                List<List<ChunkReplica>> chunks = Relocation.chunks(tx, fetched);
+                List<List<ChunkReplica>> chunks = Relocation.recalledChunks(tx, fetched);
                 if (chunks.size() != version.orElseThrow().value().metachunks()) {
                     return new Advance.Conflict(intent);
                 }
-                Relocation.toLocal(tx, version.get(), write, chunks, graces);
+                Relocation.commitRecall(tx, version.get(), write, chunks, graces);
             }
             case Abandoned(String reason) when reason.equals(Abandoned.RECALLED)
                     && intent.state() instanceof Committed committed && committed.former().isEmpty()
                     && version.filter(row -> Relocation.isProtectedBy(tx, row)).isPresent() ->
-                tx.record(Change.Kind.RECALLED, version.orElseThrow());
+                tx.recordChange(Change.Kind.RECALLED, version.orElseThrow());
             case Abandoned _ -> {
                 if (intent.state() instanceof Committed committed && version.isPresent()) {
                     committed.former().ifPresentOrElse(
-                            former -> Relocation.backToFormer(tx, version.get(), former, graces),
-                            () -> Relocation.revoke(tx, version.get(), (Movement.Tier) intent.movement(), graces));
+                            former -> Relocation.revertToPreviousTarget(tx, version.get(), former, graces),
+                            () -> Relocation.revokeMove(tx, version.get(), (Movement.Tier) intent.movement(), graces));
                 } else {
-                    Relocation.leave(tx, intent);
+                    Relocation.discardAttempt(tx, intent);
                 }
             }
         }
@@ -432,7 +432,7 @@ final class IntentCommands {
         return new Advance.Advanced(after);
     }
 
-    static Intent at(Intent intent, TransitionState state) {
+    static Intent withState(Intent intent, TransitionState state) {
         return new Intent(intent.id(), intent.container(), intent.generation(), intent.cause(), intent.movement(),
                 intent.planned(), state);
     }
@@ -441,7 +441,7 @@ final class IntentCommands {
      * Returns whether {@code next} is a legal successor state. The state types enforce this too, but cannot vouch for
      * decoded log entries.
      */
-    static boolean follows(TransitionState from, TransitionState next, Movement movement) {
+    static boolean isValidTransition(TransitionState from, TransitionState next, Movement movement) {
         boolean tier = movement instanceof Movement.Tier;
         return switch (from) {
             case Planned _ -> switch (next) {
@@ -450,13 +450,13 @@ final class IntentCommands {
                 case Abandoned _ -> true;
                 case Planned _,Uploaded _,Verified _,Committed _,Released _,Fetched _,Recalled _ -> false;
             };
-            case Uploading state -> next instanceof Abandoned || nextAttempt(state, next)
+            case Uploading state -> next instanceof Abandoned || isNextAttempt(state, next)
                     || (next instanceof Uploading(var attempt, var id) && attempt.equals(state.attempt())
                             && id.isPresent())
                     || (next instanceof Uploaded uploaded && uploaded.attempt().equals(state.attempt()));
-            case Uploaded state -> next instanceof Abandoned || nextAttempt(state, next)
+            case Uploaded state -> next instanceof Abandoned || isNextAttempt(state, next)
                     || (next instanceof Verified verified && state.verified(verified.evidence()).equals(verified));
-            case Verified state -> next instanceof Abandoned || nextAttempt(state, next)
+            case Verified state -> next instanceof Abandoned || isNextAttempt(state, next)
                     || (next instanceof Committed committed && state.commit(committed.releaseDue()).equals(committed));
             case Committed state -> next instanceof Abandoned
                     || (next instanceof Released released && released.remote().equals(state.remote()));
@@ -468,16 +468,16 @@ final class IntentCommands {
     }
 
     /** Returns whether the state is a later attempt, by an owner whose term is not older than the stored one. */
-    private static boolean nextAttempt(Attempted from, TransitionState next) {
+    private static boolean isNextAttempt(Attempted from, TransitionState next) {
         return next instanceof Uploading(var attempt, var _) && attempt.number() > from.attempt().number()
                 && attempt.owner().term() >= from.attempt().owner().term();
     }
 
     private static void forEachOpen(Transaction tx, Consumer<Intent> action) {
-        List<Intent> page = IntentTable.open(tx.file(), null, PAGE);
+        List<Intent> page = IntentTable.listOpen(tx.file(), null, PAGE_SIZE);
         while (!page.isEmpty()) {
             page.forEach(action);
-            page = IntentTable.open(tx.file(), page.getLast().id(), PAGE);
+            page = IntentTable.listOpen(tx.file(), page.getLast().id(), PAGE_SIZE);
         }
     }
 }

@@ -54,9 +54,9 @@ final class IntentTable {
      * @param change the position of the intent's commit, which a backup must include before the release; 0 before the
      *     commit
      */
-    record Stored(Intent intent, long change, long cohort) {
-        private static Stored read(Row row, Cohorts cohorts) throws SQLException {
-            row.begin();
+    record IntentRow(Intent intent, long change, long cohort) {
+        private static IntentRow read(Row row, Cohorts cohorts) throws SQLException {
+            row.startChecksum();
             byte[] id = row.bytes(1);
             byte[] version = row.bytes(2);
             int _ = row.integer(3);
@@ -64,10 +64,10 @@ final class IntentTable {
             long change = row.number(5);
             long cohort = row.number(6);
             byte[] body = row.bytes(7);
-            row.require("intent", 8);
+            row.verifyChecksum("intent", 8);
             Course course = cohorts.get(cohort).course();
-            return new Stored(new Intent(new IntentId(Ids.hex(id)), course.container(),
-                    IntentCodec.generation(Ids.version(version), body), course.cause(), course.movement(),
+            return new IntentRow(new Intent(new IntentId(Ids.hex(id)), course.container(),
+                    IntentCodec.decodeGeneration(Ids.version(version), body), course.cause(), course.movement(),
                     Instant.ofEpochMilli(planned), course.state()), change, cohort);
         }
 
@@ -91,19 +91,19 @@ final class IntentTable {
             this.cohorts = new Cohorts(tx.file());
         }
 
-        Optional<Stored> stored(IntentId id) {
+        Optional<IntentRow> load(IntentId id) {
             return rows(tx.file(), cohorts, "WHERE id=?", Ids.raw(id)).stream().findFirst();
         }
 
-        List<Stored> stored(List<IntentId> ids) {
+        List<IntentRow> load(List<IntentId> ids) {
             return rowsIn(tx.file(), cohorts, "WHERE id IN", ids.stream().map(Ids::raw).toList());
         }
 
-        Optional<Stored> open(byte[] version) {
-            return of(version).stream().filter(Stored::isOpen).findFirst();
+        Optional<IntentRow> findOpen(byte[] version) {
+            return of(version).stream().filter(IntentRow::isOpen).findFirst();
         }
 
-        private List<Stored> of(byte[] version) {
+        private List<IntentRow> of(byte[] version) {
             return rows(tx.file(), cohorts, "WHERE version=?", version);
         }
 
@@ -114,18 +114,18 @@ final class IntentTable {
         /**
          * Stores a commit and its change position. A protection copy has nothing to release, so its intent is deleted.
          */
-        void commit(Stored former, Intent committed, long change) {
-            if (committed.movement() instanceof Movement.Tier tier && tier.copies()) {
+        void commit(IntentRow former, Intent committed, long change) {
+            if (committed.movement() instanceof Movement.Tier tier && tier.makesProtectionCopy()) {
                 delete(former);
                 return;
             }
-            leave(former);
+            uncount(former);
             // It stays open, so its index need not be written.
             write(COMMIT, committed, change);
         }
 
         /** Stores an intent's next state. A finished intent replaces the version's earlier finished ones. */
-        void store(Stored former, Intent intent) {
+        void store(IntentRow former, Intent intent) {
             update(former, intent);
             if (former.isOpen() && !(intent.state() instanceof TransitionState.Open)) {
                 if (intent.state() instanceof TransitionState.Abandoned) {
@@ -144,9 +144,9 @@ final class IntentTable {
                     row -> row.bytes(1), ended.keySet().stream().map(Ids::raw).toList()));
             Set<String> own = ended.values().stream().map(intent -> intent.id().value()).collect(Collectors.toSet());
             others.removeIf(id -> own.contains(Ids.hex(id)));
-            List<Stored> older = rowsIn(tx.file(), cohorts, "WHERE open=0 AND id IN", others);
+            List<IntentRow> older = rowsIn(tx.file(), cohorts, "WHERE open=0 AND id IN", others);
             older.sort(Comparator.comparing(stored -> stored.intent.planned()));
-            for (Stored over : older) {
+            for (IntentRow over : older) {
                 Intent successor = ended.get(over.intent.generation().version());
                 // An abandoned intent does not replace the row that explains the version's location.
                 if (successor != null && (!(successor.state() instanceof TransitionState.Abandoned)
@@ -157,32 +157,32 @@ final class IntentTable {
             ended.clear();
         }
 
-        private void update(Stored former, Intent intent) {
-            leave(former);
+        private void update(IntentRow former, Intent intent) {
+            uncount(former);
             write(UPDATE, intent, former.change);
         }
 
-        private void delete(Stored stored) {
-            leave(stored);
+        private void delete(IntentRow stored) {
+            uncount(stored);
             tx.file().write(DELETE, Ids.raw(stored.intent.id()));
         }
 
-        private void leave(Stored stored) {
-            cohorts.leave(stored.cohort, stored.intent);
+        private void uncount(IntentRow stored) {
+            cohorts.removeIntent(stored.cohort, stored.intent);
             tx.header().openIntents -= stored.isOpen() ? 1 : 0;
         }
 
         private void write(RowWrite statement, Intent intent, long change) {
             int open = intent.state() instanceof TransitionState.Open ? 1 : 0;
             tx.file().writeChecked(statement, Ids.raw(intent.id()), Ids.raw(intent.generation().version()), open,
-                    intent.planned().toEpochMilli(), change, cohorts.join(intent),
+                    intent.planned().toEpochMilli(), change, cohorts.addIntent(intent),
                     IntentCodec.encode(intent.generation()));
             tx.header().openIntents += open;
         }
 
         /** Updates the remote object and storage class in a version's committed and released intents. */
         void repack(byte[] version, RemoteObject remote, String storageClass, Evidence evidence) {
-            for (Stored stored : of(version)) {
+            for (IntentRow stored : of(version)) {
                 Intent intent = stored.intent;
                 TransitionState there = switch (intent.state()) {
                     case TransitionState.Committed committed -> new TransitionState.Committed(remote, evidence,
@@ -208,12 +208,12 @@ final class IntentTable {
         }
     }
 
-    private static List<Stored> rows(Database file, Cohorts cohorts, String condition, @Nullable Object... values) {
-        return file.all(SELECT + condition, row -> Stored.read(row, cohorts), values);
+    private static List<IntentRow> rows(Database file, Cohorts cohorts, String condition, @Nullable Object... values) {
+        return file.all(SELECT + condition, row -> IntentRow.read(row, cohorts), values);
     }
 
-    private static List<Stored> rowsIn(Database file, Cohorts cohorts, String condition, List<byte[]> keys) {
-        return file.allIn(SELECT + condition, row -> Stored.read(row, cohorts), keys);
+    private static List<IntentRow> rowsIn(Database file, Cohorts cohorts, String condition, List<byte[]> keys) {
+        return file.allIn(SELECT + condition, row -> IntentRow.read(row, cohorts), keys);
     }
 
     /** Returns those of the versions that have no open intent. */
@@ -225,7 +225,7 @@ final class IntentTable {
     }
 
     private static List<Intent> intents(Database file, String condition, @Nullable Object... values) {
-        return rows(file, new Cohorts(file), condition, values).stream().map(Stored::intent).toList();
+        return rows(file, new Cohorts(file), condition, values).stream().map(IntentRow::intent).toList();
     }
 
     static Optional<Intent> find(Database file, IntentId id) {
@@ -242,17 +242,17 @@ final class IntentTable {
                 .orElse(false);
     }
 
-    static List<Intent> all(Database file, @Nullable IntentId after, int limit) {
+    static List<Intent> listAfter(Database file, @Nullable IntentId after, int limit) {
         return intents(file, "WHERE id>? ORDER BY id LIMIT ?", after == null ? new byte[0] : Ids.raw(after), limit);
     }
 
-    static List<Intent> open(Database file, @Nullable IntentId after, int limit) {
+    static List<Intent> listOpen(Database file, @Nullable IntentId after, int limit) {
         return intents(file, "WHERE open=1 AND id>? ORDER BY id LIMIT ?",
                 after == null ? new byte[0] : Ids.raw(after), limit);
     }
 
     /** Examines a page of open intents, and decodes only those that do not wait for a later release. */
-    static DueIntents due(Database file, @Nullable IntentId after, int limit, Instant releasedBy) {
+    static DueIntents listDue(Database file, @Nullable IntentId after, int limit, Instant releasedBy) {
         var page = file.all("SELECT id, cohort FROM intent WHERE open=1 AND id>? ORDER BY id LIMIT ?",
                 row -> Map.entry(row.bytes(1), row.number(2)), after == null ? new byte[0] : Ids.raw(after), limit);
         Cohorts cohorts = new Cohorts(file);
@@ -266,7 +266,7 @@ final class IntentTable {
                 due.add(row.getKey());
             }
         }
-        return new DueIntents(rowsIn(file, cohorts, "WHERE id IN", due).stream().map(Stored::intent)
+        return new DueIntents(rowsIn(file, cohorts, "WHERE id IN", due).stream().map(IntentRow::intent)
                 .sorted(Comparator.comparing(intent -> intent.id().value())).toList(),
                 page.size() < limit ? Optional.empty() : Optional.of(new IntentId(Ids.hex(page.getLast().getKey()))),
                 later.stream().min(Comparator.naturalOrder()));
@@ -296,12 +296,12 @@ final class IntentTable {
      * pack that it sends, and a resumed upload must send the same bytes.
      */
     static void rekey(Transaction tx, VersionRow version) {
-        for (Stored stored : rows(tx.file(), new Cohorts(tx.file()), "WHERE version=?", version.raw())) {
+        for (IntentRow stored : rows(tx.file(), new Cohorts(tx.file()), "WHERE version=?", version.rawId())) {
             Intent intent = stored.intent;
             if (!stored.isOpen() || intent.state() instanceof TransitionState.Planned
                     || intent.state() instanceof TransitionState.Committed) {
                 tx.file().updateChecked("UPDATE intent SET body=?7, crc=?8 WHERE id=?1", Ids.raw(intent.id()),
-                        version.raw(),
+                        version.rawId(),
                         stored.isOpen() ? 1 : 0, intent.planned().toEpochMilli(), stored.change, stored.cohort,
                         IntentCodec.encode(
                                 new Generation(version.key(), version.version(), version.size(), version.digest())));
@@ -310,9 +310,9 @@ final class IntentTable {
     }
 
     /** Stores a finished move that was replicated from the other site. */
-    static void arrive(Transaction tx, Intent intent) {
+    static void insertReplicated(Transaction tx, Intent intent) {
         try (Writer writer = new Writer(tx)) {
-            writer.stored(intent.id()).ifPresent(writer::delete);
+            writer.load(intent.id()).ifPresent(writer::delete);
             writer.insert(intent);
         }
     }
@@ -320,14 +320,14 @@ final class IntentTable {
     /** Stores the next state of a single intent; see {@link Writer#store}. */
     static void store(Transaction tx, Intent intent) {
         try (Writer writer = new Writer(tx)) {
-            writer.stored(intent.id()).ifPresent(former -> writer.store(former, intent));
+            writer.load(intent.id()).ifPresent(former -> writer.store(former, intent));
         }
     }
 
     /** Returns the highest commit position of these intents. Deleted versions need no backup, and are ignored. */
     static long lastCommit(Database file, List<IntentId> intents) {
         return rowsIn(file, new Cohorts(file), "WHERE id IN", intents.stream().map(Ids::raw).toList()).stream()
-                .mapToLong(Stored::change).max().orElse(0);
+                .mapToLong(IntentRow::change).max().orElse(0);
     }
 
     /**
@@ -336,10 +336,10 @@ final class IntentTable {
      */
     static void versionRemoved(Transaction tx, byte[] version, Graces graces) {
         try (Writer writer = new Writer(tx)) {
-            for (Stored stored : writer.of(version)) {
+            for (IntentRow stored : writer.of(version)) {
                 if (stored.intent.state() instanceof TransitionState.Committed there) {
                     there.former().ifPresent(
-                            former -> GarbageTable.noteFormer(tx, former.pack(), 1, tx.after(graces.remote())));
+                            former -> GarbageTable.notePreviousLocation(tx, former.pack(), 1, tx.timeAfter(graces.remote())));
                     writer.delete(stored);
                 } else if (!stored.isOpen()) {
                     writer.delete(stored);

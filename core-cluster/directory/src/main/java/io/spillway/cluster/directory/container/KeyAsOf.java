@@ -32,7 +32,7 @@ import io.spillway.cluster.directory.sqlite.Database;
  */
 record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> missing, boolean gone, Optional<VersionRow> then,
         Optional<VersionRow> current, Optional<HistoryLog.Editable> edit, boolean copied, long position) {
-    private static final int PAGE = 16;
+    private static final int PAGE_SIZE = 16;
 
     /** @param logged whether the log has every change since that moment */
     static KeyAsOf of(Database file, ObjectKey key, long moment, boolean logged) {
@@ -52,35 +52,35 @@ record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> missing, 
         List<VersionRow> missing = new ArrayList<>();
         boolean gone = false;
         for (Map.Entry<VersionId, Boolean> version : had.entrySet()) {
-            Optional<VersionRow> listed = VersionTable.narrow(file, key, version.getKey());
+            Optional<VersionRow> listed = VersionTable.findRow(file, key, version.getKey());
             if (!version.getValue()) {
                 listed.ifPresent(row -> extra.put(row.version(), row));
             } else if (listed.isEmpty()) {
-                Optional<VersionRow> kept = VersionTable.kept(file, key, version.getKey());
-                gone |= kept.isEmpty() && (logged || version.getKey().written().toEpochMilli() <= moment);
-                kept.filter(row -> logged || written(row) <= moment).ifPresent(missing::add);
+                Optional<VersionRow> kept = VersionTable.findRowAnywhere(file, key, version.getKey());
+                gone |= kept.isEmpty() && (logged || version.getKey().writtenAt().toEpochMilli() <= moment);
+                kept.filter(row -> logged || writeTime(row) <= moment).ifPresent(missing::add);
             }
         }
-        Optional<VersionRow> current = VersionTable.narrow(file, key, null);
+        Optional<VersionRow> current = VersionTable.findRow(file, key, null);
         Optional<VersionRow> stays = Optional.empty();
         List<VersionRow> page = current.map(List::of)
-                .orElseGet(() -> FormerTable.older(file, utf8, Long.MAX_VALUE, PAGE));
+                .orElseGet(() -> NoncurrentTable.older(file, utf8, Long.MAX_VALUE, PAGE_SIZE));
         while (stays.isEmpty() && !page.isEmpty()) {
             for (VersionRow row : page) {
-                if (stays.isEmpty() && !logged && written(row) > moment) {
+                if (stays.isEmpty() && !logged && writeTime(row) > moment) {
                     extra.put(row.version(), row);
                     position = Math.max(position, had.containsKey(row.version()) ? 0 : row.value().stamp());
                 } else if (stays.isEmpty() && !extra.containsKey(row.version())) {
                     stays = Optional.of(row);
                 }
             }
-            page = stays.isPresent() ? List.of() : FormerTable.older(file, utf8, page.getLast().value().stamp(), PAGE);
+            page = stays.isPresent() ? List.of() : NoncurrentTable.older(file, utf8, page.getLast().value().stamp(), PAGE_SIZE);
         }
         Comparator<VersionRow> byStamp = Comparator.comparingLong(row -> row.value().stamp());
         missing.sort(byStamp);
         Optional<VersionRow> then = Stream.concat(stays.stream(), missing.stream()).max(byStamp);
         Optional<VersionRow> object = then.filter(row -> !row.isMarker());
-        Optional<HistoryLog.Editable> edit = object.flatMap(row -> HistoryLog.editableAt(file, row.raw(), moment)
+        Optional<HistoryLog.Editable> edit = object.flatMap(row -> HistoryLog.editableAt(file, row.rawId(), moment)
                 .filter(before -> !before.equals(HistoryLog.Editable.of(file, row))));
         return new KeyAsOf(key, List.copyOf(extra.values()), missing, gone, then, current, edit,
                 !extra.isEmpty() && current.isPresent() && object.isPresent()
@@ -102,8 +102,8 @@ record KeyAsOf(ObjectKey key, List<VersionRow> extra, List<VersionRow> missing, 
      * Returns when a version was written to this store. An imported version's creation date is earlier than its ID's
      * time.
      */
-    static long written(VersionRow row) {
-        return Math.max(row.created(), row.version().written().toEpochMilli());
+    static long writeTime(VersionRow row) {
+        return Math.max(row.created(), row.version().writtenAt().toEpochMilli());
     }
 
     /** Returns the object that clients saw at that moment. */

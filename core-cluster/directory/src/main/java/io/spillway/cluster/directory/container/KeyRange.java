@@ -14,8 +14,8 @@ import io.spillway.policy.predicate.Predicate;
 /** A range of keys in byte order, from {@code low}, inclusive, to {@code high}, exclusive. */
 final class KeyRange {
     /** No UTF-8 begins with this byte. */
-    static final byte[] BEHIND_ALL = {(byte) 0xff};
-    private static final KeyRange EVERYTHING = new KeyRange(new byte[0], BEHIND_ALL);
+    static final byte[] AFTER_ALL_KEYS = {(byte) 0xff};
+    private static final KeyRange EVERYTHING = new KeyRange(new byte[0], AFTER_ALL_KEYS);
 
     private final byte[] low;
     private final byte[] high;
@@ -38,59 +38,59 @@ final class KeyRange {
     static List<KeyRange> of(Predicate condition) {
         return switch (condition) {
             case Predicate.Constant(boolean value) -> value ? List.of(EVERYTHING) : List.of();
-            case Predicate.KeyStartsWith(String prefix) -> List.of(prefixed(prefix));
+            case Predicate.KeyStartsWith(String prefix) -> List.of(ofPrefix(prefix));
             case Predicate.And(List<Predicate> parts) ->
-                parts.stream().map(KeyRange::of).reduce(List.of(EVERYTHING), KeyRange::common);
+                parts.stream().map(KeyRange::of).reduce(List.of(EVERYTHING), KeyRange::intersect);
             case Predicate.Or(List<Predicate> parts) ->
-                merged(parts.stream().flatMap(part -> of(part).stream()).toList());
+                merge(parts.stream().flatMap(part -> of(part).stream()).toList());
             case Predicate.Not _,Predicate.Leaf _ -> List.of(EVERYTHING);
         };
     }
 
     /** Returns the part of this range up to and including the key. */
     KeyRange upTo(byte[] key) {
-        return new KeyRange(low, Ids.next(key));
+        return new KeyRange(low, Ids.successor(key));
     }
 
     /** Returns the part of this range after the key, if any. */
-    Optional<KeyRange> behind(byte[] key) {
-        return common(new KeyRange(Ids.next(key), BEHIND_ALL));
+    Optional<KeyRange> after(byte[] key) {
+        return intersect(new KeyRange(Ids.successor(key), AFTER_ALL_KEYS));
     }
 
-    private static KeyRange prefixed(String prefix) {
+    private static KeyRange ofPrefix(String prefix) {
         // Half a surrogate pair has no bytes of its own.
         boolean whole = StandardCharsets.UTF_8.newEncoder().canEncode(prefix);
         byte[] low = Ids.utf8(whole ? prefix : "");
-        return new KeyRange(low, Ids.behind(low).orElse(BEHIND_ALL));
+        return new KeyRange(low, Ids.prefixEnd(low).orElse(AFTER_ALL_KEYS));
     }
 
-    private static List<KeyRange> common(List<KeyRange> some, List<KeyRange> others) {
+    private static List<KeyRange> intersect(List<KeyRange> some, List<KeyRange> others) {
         List<KeyRange> result = new ArrayList<>();
         for (KeyRange one : some) {
             for (KeyRange other : others) {
-                one.common(other).ifPresent(result::add);
+                one.intersect(other).ifPresent(result::add);
             }
         }
-        return merged(result);
+        return merge(result);
     }
 
-    private Optional<KeyRange> common(KeyRange other) {
-        byte[] from = later(low, other.low);
+    private Optional<KeyRange> intersect(KeyRange other) {
+        byte[] from = max(low, other.low);
         byte[] to = Arrays.compareUnsigned(high, other.high) < 0 ? high : other.high;
         return Arrays.compareUnsigned(from, to) < 0 ? Optional.of(new KeyRange(from, to)) : Optional.empty();
     }
 
-    private static byte[] later(byte[] one, byte[] other) {
+    private static byte[] max(byte[] one, byte[] other) {
         return Arrays.compareUnsigned(one, other) < 0 ? other : one;
     }
 
-    private static List<KeyRange> merged(List<KeyRange> ranges) {
+    private static List<KeyRange> merge(List<KeyRange> ranges) {
         List<KeyRange> result = new ArrayList<>();
         for (KeyRange range : ranges.stream().sorted(Comparator.comparing(KeyRange::low, Arrays::compareUnsigned))
                 .toList()) {
             if (!result.isEmpty() && Arrays.compareUnsigned(range.low, result.getLast().high) <= 0) {
                 KeyRange former = result.removeLast();
-                result.add(new KeyRange(former.low, later(former.high, range.high)));
+                result.add(new KeyRange(former.low, max(former.high, range.high)));
             } else {
                 result.add(range);
             }

@@ -13,10 +13,10 @@ final class LifecycleTable {
 
     static Optional<StoredLifecycle> find(Database file) {
         return file.one("SELECT change, document, small, crc FROM lifecycle", row -> {
-            row.begin();
+            row.startChecksum();
             long change = row.number(1);
             var lifecycle = new StoredLifecycle(row.text(2), SmallObjects.valueOf(row.text(3)), change);
-            row.require("lifecycle", 4);
+            row.verifyChecksum("lifecycle", 4);
             return lifecycle;
         });
     }

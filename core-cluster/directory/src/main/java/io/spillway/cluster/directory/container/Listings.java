@@ -32,56 +32,56 @@ final class Listings {
     private Listings() {}
 
     static VersionPage versions(Database file, ListRequest request) {
-        FoldedScan<ObjectVersion> scan = new FoldedScan<>(new Versions(file), version -> version.key().utf8(),
+        DelimitedScan<ObjectVersion> scan = new DelimitedScan<>(new Versions(file), version -> version.key().utf8(),
                 request.prefix(), request.delimiter());
         byte[] after = Ids.utf8(request.after());
-        byte[] low = start(scan, Ids.utf8(request.prefix()), after);
-        scan.walk((source, high, limit) -> source.from(low, high, limit), request.limit());
+        byte[] low = firstKey(scan, Ids.utf8(request.prefix()), after);
+        scan.collectPage((source, high, limit) -> source.from(low, high, limit), request.limit());
         Optional<String> last = scan.lastRow().map(version -> version.key().value()).or(scan::lastPrefix);
-        return new VersionPage(scan.rows(), scan.prefixes(), scan.more() ? last : Optional.empty());
+        return new VersionPage(scan.rows(), scan.prefixes(), scan.isTruncated() ? last : Optional.empty());
     }
 
     static FileOperations.DetailedListing details(Database file, ListRequest request) {
         Detailed objects = new Detailed(file, Header.load(file).name);
-        FoldedScan<Details> scan = new FoldedScan<>(objects, row -> row.stat().ref().key().utf8(), request.prefix(),
+        DelimitedScan<Details> scan = new DelimitedScan<>(objects, row -> row.stat().ref().key().utf8(), request.prefix(),
                 request.delimiter());
-        byte[] low = start(scan, Ids.utf8(request.prefix()), Ids.utf8(request.after()));
-        scan.walk((source, high, limit) -> source.from(low, high, limit), request.limit());
+        byte[] low = firstKey(scan, Ids.utf8(request.prefix()), Ids.utf8(request.after()));
+        scan.collectPage((source, high, limit) -> source.from(low, high, limit), request.limit());
         Map<String, Details> details = new HashMap<>();
         for (String prefix : scan.prefixes()) {
             byte[] key = Ids.utf8(prefix);
-            objects.from(key, Ids.next(key), 1).forEach(marker -> details.put(prefix, marker));
+            objects.from(key, Ids.successor(key), 1).forEach(marker -> details.put(prefix, marker));
         }
         Set<String> markers = Set.copyOf(details.keySet());
         scan.rows().forEach(row -> details.put(row.stat().ref().key().value(), row));
         Optional<String> last = scan.lastRow().map(row -> row.stat().ref().key().value()).or(scan::lastPrefix);
         return new FileOperations.DetailedListing(
                 new ObjectReader.Listing(scan.rows().stream().map(Details::stat).toList(), scan.prefixes(),
-                        scan.more() ? last : Optional.empty()),
+                        scan.isTruncated() ? last : Optional.empty()),
                 markers, details);
     }
 
     static VersionListing allVersions(Database file, ContainerName container, VersionListRequest request) {
-        FoldedScan<VersionRow> scan = new FoldedScan<>(new AllVersions(file), VersionRow::utf8, request.prefix(),
+        DelimitedScan<VersionRow> scan = new DelimitedScan<>(new AllVersions(file), VersionRow::keyBytes, request.prefix(),
                 request.delimiter());
         byte[] after = Ids.utf8(request.afterKey());
-        byte[] low = start(scan, Ids.utf8(request.prefix()), after);
-        OptionalLong marked = request.afterKey().startsWith(request.prefix()) && !scan.isFolded(after)
+        byte[] low = firstKey(scan, Ids.utf8(request.prefix()), after);
+        OptionalLong marked = request.afterKey().startsWith(request.prefix()) && !scan.isCommonPrefix(after)
                 ? VersionCursor.resolve(file, request)
                 : OptionalLong.empty();
-        scan.walk((source, high, limit) -> marked.isPresent()
+        scan.collectPage((source, high, limit) -> marked.isPresent()
                 ? new AllVersions(file).resume(after, marked.getAsLong(), high, limit)
                 : source.from(low, high, limit), request.limit());
         List<VersionListing.Entry> entries = new ArrayList<>();
         // The marker's key has shown its latest version on an earlier page, unless all of those have been deleted.
-        boolean shown = marked.isPresent() && new AllVersions(file).from(after, Ids.next(after), 1).stream()
+        boolean shown = marked.isPresent() && new AllVersions(file).from(after, Ids.successor(after), 1).stream()
                 .anyMatch(latest -> latest.value().stamp() >= marked.getAsLong());
         byte[] passed = shown ? after : new byte[0];
         for (VersionRow row : scan.rows()) {
-            entries.add(entry(file, container, row, !Arrays.equals(row.utf8(), passed)));
-            passed = row.utf8();
+            entries.add(entry(file, container, row, !Arrays.equals(row.keyBytes(), passed)));
+            passed = row.keyBytes();
         }
-        if (!scan.more()) {
+        if (!scan.isTruncated()) {
             return new VersionListing(entries, scan.prefixes(), Optional.empty(), Optional.empty());
         }
         Optional<VersionRow> last = scan.lastRow();
@@ -104,21 +104,21 @@ final class Listings {
 
     /** Lists the versions and delete markers that follow the given key and stamp. */
     static List<VersionRow> slots(Database file, byte[] key, long stamp, byte[] high, int limit) {
-        return new AllVersions(file).behind(key, stamp, high, limit);
+        return new AllVersions(file).listAfter(key, stamp, high, limit);
     }
 
     static UploadListing uploads(Database file, UploadListRequest request) {
         Uploads uploads = new Uploads(file);
-        FoldedScan<UploadEntry> scan = new FoldedScan<>(uploads, upload -> upload.head().key().utf8(),
+        DelimitedScan<UploadEntry> scan = new DelimitedScan<>(uploads, upload -> upload.head().key().utf8(),
                 request.prefix(), request.delimiter());
         byte[] after = Ids.utf8(request.afterKey());
-        byte[] low = start(scan, Ids.utf8(request.prefix()), after);
+        byte[] low = firstKey(scan, Ids.utf8(request.prefix()), after);
         // Uploads of the marked key itself that follow the marked upload come before those of later keys. The marked
         // one may have ended since: its id alone says where it stood.
         boolean marked = request.afterUpload().isPresent() && request.afterKey().startsWith(request.prefix())
-                && !scan.isFolded(after);
-        scan.walk((source, high, limit) -> marked
-                ? uploads.behind(after, request.afterUpload().orElseThrow(), high, limit)
+                && !scan.isCommonPrefix(after);
+        scan.collectPage((source, high, limit) -> marked
+                ? uploads.listAfter(after, request.afterUpload().orElseThrow(), high, limit)
                 : source.from(low, high, limit), request.limit());
         Optional<UploadId> lastUpload = scan.lastRow().map(UploadEntry::id);
         Optional<String> lastKey = scan.lastRow().map(upload -> upload.head().key().value()).or(scan::lastPrefix);
@@ -128,61 +128,61 @@ final class Listings {
                                 upload.head().checksum(), upload.head().kind(),
                                 Optional.of(Parties.of(upload.head().attributes()))))
                         .toList(),
-                scan.prefixes(), scan.more() ? lastKey : Optional.empty(),
-                scan.more() ? lastUpload : Optional.empty());
+                scan.prefixes(), scan.isTruncated() ? lastKey : Optional.empty(),
+                scan.isTruncated() ? lastUpload : Optional.empty());
     }
 
     /** The first key that a page may hold. */
-    private static byte[] start(FoldedScan<?> scan, byte[] prefix, byte[] after) {
+    private static byte[] firstKey(DelimitedScan<?> scan, byte[] prefix, byte[] after) {
         if (after.length == 0) {
             return prefix;
         }
-        byte[] low = scan.isFolded(after) ? Ids.behind(after).orElse(after) : Ids.next(after);
+        byte[] low = scan.isCommonPrefix(after) ? Ids.prefixEnd(after).orElse(after) : Ids.successor(after);
         return Arrays.compareUnsigned(low, prefix) < 0 ? prefix : low;
     }
 
-    private record Detailed(Database file, ContainerName container) implements FoldedScan.Source<Details> {
+    private record Detailed(Database file, ContainerName container) implements DelimitedScan.Source<Details> {
         @Override
         public List<Details> from(byte[] low, byte[] high, int limit) {
             return VersionTable.details(file, container, low, high, limit);
         }
 
         @Override
-        public List<Details> behind(Details row, byte[] high, int limit) {
-            return from(Ids.next(row.stat().ref().key().utf8()), high, limit);
+        public List<Details> after(Details row, byte[] high, int limit) {
+            return from(Ids.successor(row.stat().ref().key().utf8()), high, limit);
         }
     }
 
-    private record Versions(Database file) implements FoldedScan.Source<ObjectVersion> {
+    private record Versions(Database file) implements DelimitedScan.Source<ObjectVersion> {
         @Override
         public List<ObjectVersion> from(byte[] low, byte[] high, int limit) {
             return VersionTable.range(file, low, high, limit);
         }
 
         @Override
-        public List<ObjectVersion> behind(ObjectVersion row, byte[] high, int limit) {
-            return from(Ids.next(row.key().utf8()), high, limit);
+        public List<ObjectVersion> after(ObjectVersion row, byte[] high, int limit) {
+            return from(Ids.successor(row.key().utf8()), high, limit);
         }
     }
 
     /** Supplies all versions, by key and then newest first. */
-    private record AllVersions(Database file) implements FoldedScan.Source<VersionRow> {
+    private record AllVersions(Database file) implements DelimitedScan.Source<VersionRow> {
         @Override
         public List<VersionRow> from(byte[] low, byte[] high, int limit) {
-            Deque<VersionRow> current = new ArrayDeque<>(VersionTable.narrow(file, low, high, limit));
-            Deque<VersionRow> former = new ArrayDeque<>(FormerTable.range(file, low, high, limit));
+            Deque<VersionRow> current = new ArrayDeque<>(VersionTable.listRows(file, low, high, limit));
+            Deque<VersionRow> former = new ArrayDeque<>(NoncurrentTable.range(file, low, high, limit));
             List<VersionRow> merged = new ArrayList<>();
             while (merged.size() < limit && !(current.isEmpty() && former.isEmpty())) {
                 boolean next = former.isEmpty() || (!current.isEmpty()
-                        && Arrays.compareUnsigned(current.getFirst().utf8(), former.getFirst().utf8()) <= 0);
+                        && Arrays.compareUnsigned(current.getFirst().keyBytes(), former.getFirst().keyBytes()) <= 0);
                 merged.add(next ? current.removeFirst() : former.removeFirst());
             }
             return merged;
         }
 
         @Override
-        public List<VersionRow> behind(VersionRow row, byte[] high, int limit) {
-            return behind(row.utf8(), row.value().stamp(), high, limit);
+        public List<VersionRow> after(VersionRow row, byte[] high, int limit) {
+            return listAfter(row.keyBytes(), row.value().stamp(), high, limit);
         }
 
         /**
@@ -190,23 +190,23 @@ final class Listings {
          * now current.
          */
         private List<VersionRow> resume(byte[] key, long stamp, byte[] high, int limit) {
-            List<VersionRow> found = new ArrayList<>(VersionTable.narrow(file, key, Ids.next(key), 1));
+            List<VersionRow> found = new ArrayList<>(VersionTable.listRows(file, key, Ids.successor(key), 1));
             found.removeIf(current -> current.value().stamp() >= stamp);
-            found.addAll(behind(key, stamp, high, limit - found.size()));
+            found.addAll(listAfter(key, stamp, high, limit - found.size()));
             return found;
         }
 
-        private List<VersionRow> behind(byte[] key, long stamp, byte[] high, int limit) {
-            List<VersionRow> found = new ArrayList<>(FormerTable.older(file, key, stamp, limit));
+        private List<VersionRow> listAfter(byte[] key, long stamp, byte[] high, int limit) {
+            List<VersionRow> found = new ArrayList<>(NoncurrentTable.older(file, key, stamp, limit));
             if (found.size() < limit) {
-                found.addAll(from(Ids.next(key), high, limit - found.size()));
+                found.addAll(from(Ids.successor(key), high, limit - found.size()));
             }
             return found;
         }
     }
 
     /** Supplies open uploads. An upload ID begins with its creation time, so ID order is creation order. */
-    private record Uploads(Database file) implements FoldedScan.Source<UploadEntry> {
+    private record Uploads(Database file) implements DelimitedScan.Source<UploadEntry> {
         @Override
         public List<UploadEntry> from(byte[] low, byte[] high, int limit) {
             return file.all("SELECT " + UploadTable.COLUMNS + " INDEXED BY upload_open"
@@ -215,11 +215,11 @@ final class Listings {
         }
 
         @Override
-        public List<UploadEntry> behind(UploadEntry row, byte[] high, int limit) {
-            return behind(row.head().key().utf8(), row.id(), high, limit);
+        public List<UploadEntry> after(UploadEntry row, byte[] high, int limit) {
+            return listAfter(row.head().key().utf8(), row.id(), high, limit);
         }
 
-        private List<UploadEntry> behind(byte[] key, UploadId id, byte[] high, int limit) {
+        private List<UploadEntry> listAfter(byte[] key, UploadId id, byte[] high, int limit) {
             return file.all("SELECT " + UploadTable.COLUMNS + " INDEXED BY upload_open"
                     + " WHERE completed IS NULL AND (key, id)>(?,?) AND key<? ORDER BY key, id LIMIT ?",
                     UploadTable::read, key, Ids.raw(id), high, limit);

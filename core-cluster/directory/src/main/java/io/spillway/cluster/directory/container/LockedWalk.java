@@ -20,7 +20,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 
 /** Scans a container for locked versions in short reads: first the current versions, then the noncurrent ones. */
 public final class LockedWalk implements RemoteCalls.Cursor {
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
 
     private final long now;
     private final long passed;
@@ -31,7 +31,7 @@ public final class LockedWalk implements RemoteCalls.Cursor {
 
     /**
      * @param now the group's time in milliseconds
-     * @param passed as {@link Transaction#passed}
+     * @param passed as {@link Transaction#safeTime}
      */
     @JsonCreator
     public LockedWalk(@JsonProperty("now") long now, @JsonProperty("passed") long passed) {
@@ -45,16 +45,16 @@ public final class LockedWalk implements RemoteCalls.Cursor {
     }
 
     Optional<ObjectKey> step(Database file) {
-        Transaction tx = reading(file);
-        return page(file).stream().filter(row -> row.value().lock().holds(tx)).map(VersionRow::key).findFirst();
+        Transaction tx = readTransaction(file);
+        return nextPage(file).stream().filter(row -> row.value().lock().isInForce(tx)).map(VersionRow::key).findFirst();
     }
 
     /** The remote objects of the next versions that are under compliance retention, each with the latest end. */
     Map<RemoteObject, Instant> retained(Database file) {
-        Transaction tx = reading(file);
+        Transaction tx = readTransaction(file);
         Map<RemoteObject, Instant> retained = new HashMap<>();
-        for (VersionRow row : page(file)) {
-            retention(tx, row).ifPresent(until -> ProofTable.holding(file, row.raw()).ifPresent(
+        for (VersionRow row : nextPage(file)) {
+            retention(tx, row).ifPresent(until -> VerificationTable.findByVersion(file, row.rawId()).ifPresent(
                     held -> retained.merge(held.object(), until, BinaryOperator.maxBy(Comparator.naturalOrder()))));
         }
         return retained;
@@ -62,32 +62,32 @@ public final class LockedWalk implements RemoteCalls.Cursor {
 
     /** Returns the latest end of compliance retention among these versions, without advancing the scan. */
     Optional<Instant> retainedUntil(Database file, List<Generation> versions) {
-        Transaction tx = reading(file);
-        return versions.stream().flatMap(one -> IntentCommands.generation(tx, one).stream())
+        Transaction tx = readTransaction(file);
+        return versions.stream().flatMap(one -> IntentCommands.findGeneration(tx, one).stream())
                 .flatMap(row -> retention(tx, row).stream()).max(Comparator.naturalOrder());
     }
 
     private static Optional<Instant> retention(Transaction tx, VersionRow row) {
         VersionLock lock = row.value().lock();
-        return lock.terms().retention().filter(_ -> lock.isCompliant(tx)).map(ObjectLock.Retention::until);
+        return lock.terms().retention().filter(_ -> lock.hasComplianceRetention(tx)).map(ObjectLock.Retention::until);
     }
 
-    private Transaction reading(Database file) {
+    private Transaction readTransaction(Database file) {
         return new Transaction(file, Header.load(file), now, passed, now, Origin.APPLIANCE);
     }
 
-    private List<VersionRow> page(Database file) {
+    private List<VersionRow> nextPage(Database file) {
         List<VersionRow> page = former
-                ? FormerTable.behind(file, version, PAGE)
-                : VersionTable.behind(file, key, version, PAGE);
+                ? NoncurrentTable.listAfter(file, version, PAGE_SIZE)
+                : VersionTable.listAfter(file, key, version, PAGE_SIZE);
         if (page.isEmpty()) {
             over = former;
             former = true;
             version = new byte[0];
             return page;
         }
-        key = page.getLast().utf8();
-        version = page.getLast().raw();
+        key = page.getLast().keyBytes();
+        version = page.getLast().rawId();
         return page;
     }
 }

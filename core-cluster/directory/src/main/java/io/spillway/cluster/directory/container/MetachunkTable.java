@@ -41,12 +41,12 @@ final class MetachunkTable {
             SELECT m.owner, m.idx, m.position, m.length, m.write, m.local, m.pack, m.place, m.stored, m.blocks,
               m.body, m.policy, m.crc""";
     private static final String SELECT = COLUMNS + " FROM metachunk m ";
-    private static final String WHOLE = COLUMNS + ", b.bytes, " + PackTable.COLUMNS
+    private static final String SELECT_WITH_LOCATIONS = COLUMNS + ", b.bytes, " + PackTable.COLUMNS
             + " FROM metachunk m LEFT JOIN body b ON b.id=m.body LEFT JOIN pack p ON p.id=m.pack ";
 
     private static final HexFormat HEX = HexFormat.of();
     /** The placeholder for a pack ID that is not yet known. */
-    private static final long UNNAMED = 0;
+    private static final long UNASSIGNED_PACK = 0;
     private static final RowWrite INSERT = RowWrite.into("INSERT", "metachunk", 13);
     private static final RowWrite UPDATE = RowWrite.update("metachunk",
             "owner idx position length write local pack place stored blocks body policy crc", "owner idx",
@@ -57,7 +57,7 @@ final class MetachunkTable {
     private MetachunkTable() {}
 
     /** Where the bytes of a metachunk are in a pack. */
-    record Place(long pack, PackEntry entry) {}
+    record PackLocation(long pack, PackEntry entry) {}
 
     /**
      * A row as it is stored.
@@ -66,10 +66,10 @@ final class MetachunkTable {
      * @param policy the storage policy that the chunk files have to follow; null for the one by which they were written
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
-    record Stored(byte[] owner, int index, long position, long length, byte[] write, byte @Nullable [] local,
-            @Nullable Place remote, byte[] blocks, @Nullable Long body, @Nullable String policy) {
-        static Stored read(Row row) throws SQLException {
-            row.begin();
+    record MetachunkRow(byte[] owner, int index, long position, long length, byte[] write, byte @Nullable [] local,
+            @Nullable PackLocation remote, byte[] blocks, @Nullable Long body, @Nullable String policy) {
+        static MetachunkRow read(Row row) throws SQLException {
+            row.startChecksum();
             byte[] owner = row.bytes(1);
             int index = row.integer(2);
             long position = row.number(3);
@@ -79,24 +79,24 @@ final class MetachunkTable {
             Long pack = row.numberOrNull(7);
             Long place = row.numberOrNull(8);
             Long inPack = row.numberOrNull(9);
-            Stored stored = new Stored(owner, index, position, length, write, local,
+            MetachunkRow stored = new MetachunkRow(owner, index, position, length, write, local,
                     pack == null || place == null || inPack == null
                             ? null
-                            : new Place(pack, new PackEntry(place, inPack)),
+                            : new PackLocation(pack, new PackEntry(place, inPack)),
                     row.bytes(10), row.numberOrNull(11), row.textOrNull(12));
-            row.require("metachunk", 13);
+            row.verifyChecksum("metachunk", 13);
             return stored;
         }
 
         void insert(Transaction tx) {
             store(tx, INSERT);
-            HeldTable.add(tx, this);
+            ReverseDirectoryTable.add(tx, this);
         }
 
-        void replace(Transaction tx, Stored former) {
+        void replace(Transaction tx, MetachunkRow former) {
             if (!Arrays.equals(local, former.local) || !Objects.equals(policy, former.policy)) {
-                HeldTable.remove(tx, former);
-                HeldTable.add(tx, this);
+                ReverseDirectoryTable.remove(tx, former);
+                ReverseDirectoryTable.add(tx, this);
             }
             store(tx, UPDATE);
         }
@@ -110,13 +110,13 @@ final class MetachunkTable {
         }
 
         /** Returns this row with other locations. */
-        Stored at(byte @Nullable [] files, @Nullable Place copy, @Nullable Long inline) {
-            return new Stored(owner, index, position, length, write, files, copy, blocks, inline, policy);
+        MetachunkRow withLocations(byte @Nullable [] files, @Nullable PackLocation copy, @Nullable Long inline) {
+            return new MetachunkRow(owner, index, position, length, write, files, copy, blocks, inline, policy);
         }
 
         /** Returns this row with another storage policy. */
-        Stored as(String other) {
-            return new Stored(owner, index, position, length, write, local, remote, blocks, body, other);
+        MetachunkRow withPolicy(String other) {
+            return new MetachunkRow(owner, index, position, length, write, local, remote, blocks, body, other);
         }
 
         List<ChunkReplica> replicas() {
@@ -129,7 +129,7 @@ final class MetachunkTable {
          * @param bytes the inline data, which a backup may omit
          * @param object the remote object that holds its data
          */
-        Metachunk with(byte @Nullable [] bytes, @Nullable RemoteObject object) {
+        Metachunk toMetachunk(byte @Nullable [] bytes, @Nullable RemoteObject object) {
             Location.Near near = body == null
                     ? local == null ? null : new Location.Local(replicas())
                     : new Location.Inline(new InlineBytes(bytes == null ? new byte[0] : bytes));
@@ -148,14 +148,14 @@ final class MetachunkTable {
 
     /**
      * Inserts a metachunk. {@link #setRemote} adds a remote location later. A replicated remote-only metachunk has no
-     * pack until {@link #point} assigns one.
+     * pack until {@link #assignPack} assigns one.
      */
     static void insert(Transaction tx, byte[] owner, byte[] write, Metachunk metachunk) {
-        new Stored(owner, metachunk.index(), metachunk.offset(), metachunk.length(),
+        new MetachunkRow(owner, metachunk.index(), metachunk.offset(), metachunk.length(),
                 metachunk.location() instanceof Location.Local ? write : new byte[0],
                 metachunk.location() instanceof Location.Local(List<ChunkReplica> replicas) ? encode(replicas) : null,
                 metachunk.location() instanceof Location.Remote(RemoteCopy copy)
-                        ? new Place(UNNAMED, new PackEntry(copy.offset(), copy.stored()))
+                        ? new PackLocation(UNASSIGNED_PACK, new PackEntry(copy.offset(), copy.stored()))
                         : null,
                 metachunk.blocks().bytes(),
                 metachunk.location() instanceof Location.Inline(InlineBytes bytes) ? insertBody(tx, bytes) : null, null)
@@ -177,17 +177,17 @@ final class MetachunkTable {
     }
 
     private static Metachunk read(Row row) throws SQLException {
-        Stored stored = Stored.read(row);
+        MetachunkRow stored = MetachunkRow.read(row);
         byte[] body = row.bytesOrNull(14);
-        return stored.with(body, stored.remote == null ? null : PackTable.read(row, 15).object());
+        return stored.toMetachunk(body, stored.remote == null ? null : PackTable.read(row, 15).object());
     }
 
     static List<Metachunk> of(Database file, byte[] owner) {
-        return file.all(WHOLE + "WHERE m.owner=? ORDER BY m.idx", MetachunkTable::read, owner);
+        return file.all(SELECT_WITH_LOCATIONS + "WHERE m.owner=? ORDER BY m.idx", MetachunkTable::read, owner);
     }
 
     /** Returns all metachunks of an owner, and reports damage unless there are exactly {@code count}. */
-    static List<Metachunk> whole(Database file, byte[] owner, int count) {
+    static List<Metachunk> requireAll(Database file, byte[] owner, int count) {
         List<Metachunk> all = of(file, owner);
         if (all.size() != count) {
             throw missing(file, count);
@@ -200,38 +200,38 @@ final class MetachunkTable {
     }
 
     /** Returns the metachunk of each of these versions that has exactly one. Each pack's row is read once. */
-    static List<Optional<Metachunk>> only(Database file, List<VersionId> versions) {
-        record WithBody(Stored row, Optional<byte[]> body) {}
+    static List<Optional<Metachunk>> singleMetachunks(Database file, List<VersionId> versions) {
+        record WithBody(MetachunkRow row, Optional<byte[]> body) {}
         Map<VersionId, Optional<Metachunk>> found = new HashMap<>();
         Map<Long, RemoteObject> packs = new HashMap<>();
         for (WithBody each : file.allIn(
                 COLUMNS + ", b.bytes FROM metachunk m LEFT JOIN body b ON b.id=m.body WHERE m.idx<2 AND m.owner IN",
-                row -> new WithBody(Stored.read(row), Optional.ofNullable(row.bytesOrNull(14))),
+                row -> new WithBody(MetachunkRow.read(row), Optional.ofNullable(row.bytesOrNull(14))),
                 versions.stream().distinct().map(Ids::raw).toList())) {
-            Place place = each.row.remote;
+            PackLocation place = each.row.remote;
             RemoteObject pack = place == null
                     ? null
                     : packs.computeIfAbsent(place.pack, id -> PackTable.get(file, id).object());
-            found.merge(Ids.version(each.row.owner), Optional.of(each.row.with(each.body.orElse(null), pack)),
+            found.merge(Ids.version(each.row.owner), Optional.of(each.row.toMetachunk(each.body.orElse(null), pack)),
                     (_, _) -> Optional.empty());
         }
         return versions.stream().map(version -> found.getOrDefault(version, Optional.empty())).toList();
     }
 
-    static List<Stored> firstRows(Database file, List<byte[]> owners) {
-        return file.allIn(SELECT + "WHERE m.idx=0 AND m.owner IN", Stored::read, owners);
+    static List<MetachunkRow> firstRows(Database file, List<byte[]> owners) {
+        return file.allIn(SELECT + "WHERE m.idx=0 AND m.owner IN", MetachunkRow::read, owners);
     }
 
-    static List<Stored> rows(Database file, byte[] owner) {
-        return file.all(SELECT + "WHERE m.owner=? ORDER BY m.idx", Stored::read, owner);
+    static List<MetachunkRow> rows(Database file, byte[] owner) {
+        return file.all(SELECT + "WHERE m.owner=? ORDER BY m.idx", MetachunkRow::read, owner);
     }
 
     /** Lists an owner's metachunks that end after {@code offset}. */
-    static List<Metachunk> from(Database file, byte[] owner, long offset, int limit) {
+    static List<Metachunk> listFromOffset(Database file, byte[] owner, long offset, int limit) {
         int first = file.one("""
                 SELECT idx FROM metachunk WHERE owner=? AND position+length>? ORDER BY idx LIMIT 1""",
                 row -> row.integer(1), owner, offset).orElse(Integer.MAX_VALUE);
-        List<Metachunk> found = file.all(WHOLE + "WHERE m.owner=? AND m.idx>=? ORDER BY m.idx LIMIT ?",
+        List<Metachunk> found = file.all(SELECT_WITH_LOCATIONS + "WHERE m.owner=? AND m.idx>=? ORDER BY m.idx LIMIT ?",
                 MetachunkTable::read, owner, first, limit);
         long reached = found.isEmpty() ? offset : Math.min(offset, found.getFirst().offset());
         for (Metachunk metachunk : found) {
@@ -244,15 +244,15 @@ final class MetachunkTable {
         return found;
     }
 
-    static List<Stored> behind(Database file, byte[] owner, int index, int limit) {
-        return file.all(SELECT + "WHERE (m.owner, m.idx)>(?,?) ORDER BY m.owner, m.idx LIMIT ?", Stored::read, owner,
+    static List<MetachunkRow> listAfter(Database file, byte[] owner, int index, int limit) {
+        return file.all(SELECT + "WHERE (m.owner, m.idx)>(?,?) ORDER BY m.owner, m.idx LIMIT ?", MetachunkRow::read, owner,
                 index, limit);
     }
 
     /** Lists the rows that have chunk files, after the given owner and index. */
-    static List<Stored> inFiles(Database file, byte[] owner, int index, int limit) {
+    static List<MetachunkRow> listWithChunkFiles(Database file, byte[] owner, int index, int limit) {
         return file.all(SELECT + "WHERE (m.owner, m.idx)>(?,?) AND m.local IS NOT NULL ORDER BY m.owner, m.idx LIMIT ?",
-                Stored::read, owner, index, limit);
+                MetachunkRow::read, owner, index, limit);
     }
 
     /**
@@ -267,24 +267,24 @@ final class MetachunkTable {
                 .orElseThrow();
     }
 
-    record Extent(int count, int end, long bytes, long reach, int inFiles) {
+    record Extent(int count, int end, long bytes, long endOffset, int inFiles) {
         static Extent of(List<Metachunk> metachunks) {
             int end = 0;
             long bytes = 0;
-            long reach = 0;
+            long endOffset = 0;
             int inFiles = 0;
             for (Metachunk metachunk : metachunks) {
                 end = Math.max(end, metachunk.index() + 1);
                 bytes += metachunk.length();
-                reach = Math.max(reach, metachunk.offset() + metachunk.length());
+                endOffset = Math.max(endOffset, metachunk.offset() + metachunk.length());
                 inFiles += metachunk.location() instanceof Location.Local
                         || metachunk.location() instanceof Location.Both(Location.Local _, RemoteCopy _) ? 1 : 0;
             }
-            return new Extent(metachunks.size(), end, bytes, reach, inFiles);
+            return new Extent(metachunks.size(), end, bytes, endOffset, inFiles);
         }
 
-        boolean isWhole(long size) {
-            return count == end && bytes == size && reach == size;
+        boolean isComplete(long size) {
+            return count == end && bytes == size && endOffset == size;
         }
     }
 
@@ -298,30 +298,30 @@ final class MetachunkTable {
 
     /** The block checksums of each metachunk. */
     static List<byte[]> blocks(Database file, byte[] owner) {
-        return rows(file, owner).stream().map(Stored::blocks).toList();
+        return rows(file, owner).stream().map(MetachunkRow::blocks).toList();
     }
 
     /** Reassigns metachunks to another owner, after its existing ones. */
-    static void move(Transaction tx, byte[] from, byte[] to, int firstIndex, long offset) {
-        List<Stored> rows = rows(tx.file(), from);
-        rows.forEach(row -> HeldTable.remove(tx, row));
+    static void reassign(Transaction tx, byte[] from, byte[] to, int firstIndex, long offset) {
+        List<MetachunkRow> rows = rows(tx.file(), from);
+        rows.forEach(row -> ReverseDirectoryTable.remove(tx, row));
         tx.file().update("DELETE FROM metachunk WHERE owner=?", from);
-        rows.forEach(row -> new Stored(to, firstIndex + row.index, offset + row.position, row.length, row.write,
+        rows.forEach(row -> new MetachunkRow(to, firstIndex + row.index, offset + row.position, row.length, row.write,
                 row.local, row.remote, row.blocks, row.body, row.policy).insert(tx));
     }
 
     static void delete(Transaction tx, byte[] owner) {
-        rows(tx.file(), owner).forEach(row -> forget(tx, row));
+        rows(tx.file(), owner).forEach(row -> deleteDependents(tx, row));
         tx.file().update("DELETE FROM metachunk WHERE owner=?", owner);
     }
 
     /** Removes what depends on a row that is about to be deleted. */
-    private static void forget(Transaction tx, Stored row) {
-        HeldTable.remove(tx, row);
+    private static void deleteDependents(Transaction tx, MetachunkRow row) {
+        ReverseDirectoryTable.remove(tx, row);
         deleteBody(tx, row);
     }
 
-    private static void deleteBody(Transaction tx, Stored row) {
+    private static void deleteBody(Transaction tx, MetachunkRow row) {
         if (row.body != null) {
             tx.file().write(DELETE_BODY, row.body);
         }
@@ -330,16 +330,16 @@ final class MetachunkTable {
     /** Deletes an owner's metachunks and records their chunk files as garbage. Returns how many had chunk files. */
     static int dropAll(Transaction tx, byte[] owner) {
         int noted = 0;
-        for (Stored row : rows(tx.file(), owner)) {
+        for (MetachunkRow row : rows(tx.file(), owner)) {
             noted += noteLocal(tx, row);
-            forget(tx, row);
+            deleteDependents(tx, row);
         }
         tx.file().update("DELETE FROM metachunk WHERE owner=?", owner);
         return noted;
     }
 
     /** Records a row's chunk files as garbage. Returns 1 if it had any, and otherwise 0. */
-    private static int noteLocal(Transaction tx, Stored row) {
+    private static int noteLocal(Transaction tx, MetachunkRow row) {
         if (row.local == null) {
             return 0;
         }
@@ -349,16 +349,16 @@ final class MetachunkTable {
 
     static int dropOne(Transaction tx, byte[] owner, int index) {
         int noted = 0;
-        for (Stored row : rows(tx.file(), owner, index)) {
+        for (MetachunkRow row : rows(tx.file(), owner, index)) {
             noted += noteLocal(tx, row);
-            forget(tx, row);
+            deleteDependents(tx, row);
         }
         tx.file().update("DELETE FROM metachunk WHERE owner=? AND idx=?", owner, index);
         return noted;
     }
 
-    private static List<Stored> rows(Database file, byte[] owner, int index) {
-        return file.all(SELECT + "WHERE m.owner=? AND m.idx=?", Stored::read, owner, index);
+    private static List<MetachunkRow> rows(Database file, byte[] owner, int index) {
+        return file.all(SELECT + "WHERE m.owner=? AND m.idx=?", MetachunkRow::read, owner, index);
     }
 
     /**
@@ -370,21 +370,21 @@ final class MetachunkTable {
         setRemote(tx, rows(tx.file(), owner), pack, places);
     }
 
-    static void setRemote(Transaction tx, List<Stored> rows, long pack, List<PackEntry> places) {
+    static void setRemote(Transaction tx, List<MetachunkRow> rows, long pack, List<PackEntry> places) {
         for (int i = 0; i < rows.size(); i++) {
-            Stored row = rows.get(i);
-            row.at(row.local, new Place(pack, places.get(i)), row.body).replace(tx, row);
+            MetachunkRow row = rows.get(i);
+            row.withLocations(row.local, new PackLocation(pack, places.get(i)), row.body).replace(tx, row);
         }
     }
 
     /** Assigns the pack of replicated metachunks that were inserted with only their positions. */
-    static void point(Transaction tx, byte[] owner, long pack) {
-        rows(tx.file(), owner).stream().filter(row -> row.remote != null && row.remote.pack == UNNAMED)
-                .forEach(row -> row.at(null, new Place(pack, row.remote.entry), null).replace(tx, row));
+    static void assignPack(Transaction tx, byte[] owner, long pack) {
+        rows(tx.file(), owner).stream().filter(row -> row.remote != null && row.remote.pack == UNASSIGNED_PACK)
+                .forEach(row -> row.withLocations(null, new PackLocation(pack, row.remote.entry), null).replace(tx, row));
     }
 
-    static void forgetRemote(Transaction tx, byte[] owner) {
-        rows(tx.file(), owner).forEach(row -> row.at(row.local, null, row.body).replace(tx, row));
+    static void clearRemote(Transaction tx, byte[] owner) {
+        rows(tx.file(), owner).forEach(row -> row.withLocations(row.local, null, row.body).replace(tx, row));
     }
 
     /** The pack that holds the remote bytes of a version. */
@@ -407,25 +407,25 @@ final class MetachunkTable {
     }
 
     /** Records the rows' chunk files as garbage, and deletes their inline bodies. */
-    static void releaseLocal(Transaction tx, List<Stored> rows, GarbageTable.Released released) {
-        for (Stored row : rows) {
+    static void releaseLocal(Transaction tx, List<MetachunkRow> rows, GarbageTable.ChunkBatch released) {
+        for (MetachunkRow row : rows) {
             if (row.local != null) {
                 released.add(tx, row.replicas(), row.write, row.length);
             }
             deleteBody(tx, row);
-            row.at(null, row.remote, null).replace(tx, row);
+            row.withLocations(null, row.remote, null).replace(tx, row);
         }
     }
 
     /** Assigns a storage policy to a version's chunk files. Repair converts them later. */
-    static void storeAs(Transaction tx, byte[] owner, StoragePolicyName policy) {
+    static void setStoragePolicy(Transaction tx, byte[] owner, StoragePolicyName policy) {
         rows(tx.file(), owner).stream().filter(row -> row.local != null)
-                .forEach(row -> row.as(policy.value()).replace(tx, row));
+                .forEach(row -> row.withPolicy(policy.value()).replace(tx, row));
     }
 
     /** Lists a page of metachunks that have chunk files, after the given owner and index. */
-    static List<Copies> copies(Database file, String owner, int index, int limit) {
-        return inFiles(file, HEX.parseHex(owner), index, limit).stream()
+    static List<Copies> listReplicas(Database file, String owner, int index, int limit) {
+        return listWithChunkFiles(file, HEX.parseHex(owner), index, limit).stream()
                 .map(row -> new Copies(HEX.formatHex(row.owner), row.index, row.length,
                         new WriteId(HEX.formatHex(row.write)), new BlockCrcs(row.blocks),
                         row.replicas(), row.remote != null,
@@ -433,8 +433,8 @@ final class MetachunkTable {
                 .toList();
     }
 
-    static Outcome takeCopies(Transaction tx, TakeCopies command) {
-        Optional<List<ChunkReplica>> expected = GarbageTable.copies(tx, command.expected());
+    static Outcome replaceReplicas(Transaction tx, TakeCopies command) {
+        Optional<List<ChunkReplica>> expected = GarbageTable.uncommittedReplicas(tx, command.expected());
         if (expected.isEmpty()) {
             // The collector may have begun to delete the new replicas.
             return new Outcome.Moved(0);
@@ -442,19 +442,19 @@ final class MetachunkTable {
         Set<ChunkReplica> unused = new LinkedHashSet<>(expected.get());
         int taken = 0;
         for (TakeCopies.Exchange exchange : command.exchanges()) {
-            for (Stored row : rows(tx.file(), HEX.parseHex(exchange.owner()), exchange.index())) {
+            for (MetachunkRow row : rows(tx.file(), HEX.parseHex(exchange.owner()), exchange.index())) {
                 if (row.local != null && row.replicas().equals(exchange.former())) {
-                    row.at(encode(exchange.now()), row.remote, row.body).replace(tx, row);
-                    exchange.former().stream().filter(ChunkReplica::isMade).map(ChunkReplica::file)
+                    row.withLocations(encode(exchange.now()), row.remote, row.body).replace(tx, row);
+                    exchange.former().stream().filter(ChunkReplica::isMade).map(ChunkReplica::withoutFragment)
                             .forEach(unused::add);
-                    exchange.now().stream().map(ChunkReplica::file).forEach(unused::remove);
+                    exchange.now().stream().map(ChunkReplica::withoutFragment).forEach(unused::remove);
                     taken++;
                 }
             }
         }
-        GarbageTable.forget(tx, command.expected());
+        GarbageTable.deleteNote(tx, command.expected());
         if (taken > 0) {
-            Backups.outdate(tx.header());
+            Backups.markOutdated(tx.header());
         }
         if (!unused.isEmpty()) {
             GarbageTable.noteUnused(tx, List.copyOf(unused));
@@ -464,25 +464,25 @@ final class MetachunkTable {
 
     static void relink(Transaction tx, Copies metachunk, List<ChunkReplica> files) {
         rows(tx.file(), HEX.parseHex(metachunk.owner()), metachunk.index())
-                .forEach(row -> row.at(encode(files), row.remote, row.body).replace(tx, row));
-        Backups.outdate(tx.header());
+                .forEach(row -> row.withLocations(encode(files), row.remote, row.body).replace(tx, row));
+        Backups.markOutdated(tx.header());
     }
 
     static void setLocal(Transaction tx, byte[] owner, int index, List<ChunkReplica> replicas, byte[] write,
             boolean keepsRemote) {
-        for (Stored row : rows(tx.file(), owner, index)) {
-            setNear(tx, row, new Location.Local(replicas), write, keepsRemote);
+        for (MetachunkRow row : rows(tx.file(), owner, index)) {
+            setRecalledLocation(tx, row, new Location.Local(replicas), write, keepsRemote);
         }
     }
 
     /** Points a row at recalled bytes. The caller notes any chunk files that the row had as garbage. */
-    static void setNear(Transaction tx, Stored row, Location.Near near, byte[] write, boolean keepsRemote) {
+    static void setRecalledLocation(Transaction tx, MetachunkRow row, Location.Near near, byte[] write, boolean keepsRemote) {
         deleteBody(tx, row);
-        Place remote = keepsRemote ? row.remote : null;
+        PackLocation remote = keepsRemote ? row.remote : null;
         switch (near) {
-            case Location.Local(var replicas) -> new Stored(row.owner, row.index, row.position, row.length, write,
+            case Location.Local(var replicas) -> new MetachunkRow(row.owner, row.index, row.position, row.length, write,
                     encode(replicas), remote, row.blocks, null, null).replace(tx, row);
-            case Location.Inline(var bytes) -> new Stored(row.owner, row.index, row.position, row.length, new byte[0],
+            case Location.Inline(var bytes) -> new MetachunkRow(row.owner, row.index, row.position, row.length, new byte[0],
                     null, remote, row.blocks, insertBody(tx, bytes), null).replace(tx, row);
         }
     }

@@ -15,10 +15,10 @@ final class NotificationTable {
 
     static List<NotificationRule> load(Database file) {
         return file.all("SELECT number, value, crc FROM notification ORDER BY number", row -> {
-            row.begin();
+            row.startChecksum();
             row.number(1);
             byte[] value = row.bytes(2);
-            row.require("notification", 3);
+            row.verifyChecksum("notification", 3);
             return Cbor.decode(value, NotificationRule.class);
         });
     }
@@ -29,8 +29,8 @@ final class NotificationTable {
         tx.recordSettings();
         Set<String> now = followers(rules);
         before.stream().filter(follower -> !now.contains(follower)).sorted()
-                .forEach(follower -> ChangeTable.leave(tx, follower));
-        now.stream().sorted().forEach(follower -> ChangeTable.follow(tx, follower));
+                .forEach(follower -> ChangeTable.removeFollower(tx, follower));
+        now.stream().sorted().forEach(follower -> ChangeTable.addFollower(tx, follower));
         return new Outcome.Done();
     }
 
@@ -42,6 +42,6 @@ final class NotificationTable {
     }
 
     private static Set<String> followers(List<NotificationRule> rules) {
-        return rules.stream().map(NotificationRule::follower).collect(Collectors.toSet());
+        return rules.stream().map(NotificationRule::followerName).collect(Collectors.toSet());
     }
 }

@@ -41,15 +41,15 @@ final class ObjectCommands {
             return new Outcome.Refused(refusal.get());
         }
         Optional<VersionRow> current = command.condition() instanceof WriteCondition.Always
-                ? VersionTable.narrow(tx.file(), command.head().key(), null)
+                ? VersionTable.findRow(tx.file(), command.head().key(), null)
                 : current(tx, command.head().key());
         return commit(tx, command, state, current, Optional.empty());
     }
 
     private static Outcome commit(Transaction tx, CommitObject command, WriteState state,
             Optional<VersionRow> current, Optional<Instant> lastRead) {
-        if (!holds(command.condition(), current)) {
-            return new Outcome.Refused(unmet(current));
+        if (!isConditionMet(command.condition(), current)) {
+            return new Outcome.Refused(conditionRefusal(current));
         }
         Optional<Refusal> unlockable = VersionLock.refusal(tx, command.head().lock());
         if (unlockable.isPresent()) {
@@ -60,13 +60,13 @@ final class ObjectCommands {
         // Only a write that was begun can have staged metachunks; the others are spared the queries.
         boolean staged = state == WriteState.OPEN;
         if (staged && !command.version().value().equals(command.write().value())) {
-            MetachunkTable.move(tx, write, version, 0, 0);
+            MetachunkTable.reassign(tx, write, version, 0, 0);
         }
         for (Metachunk metachunk : command.metachunks()) {
             MetachunkTable.insert(tx, version, write, metachunk);
         }
         Extent extent = staged ? MetachunkTable.extent(tx.file(), version) : Extent.of(command.metachunks());
-        if (!extent.isWhole(command.head().storedSize())) {
+        if (!extent.isComplete(command.head().storedSize())) {
             return new Outcome.Refused(new Refusal.WriteMismatch("the metachunks hold " + extent.bytes()
                     + " bytes of an object of " + command.head().storedSize()));
         }
@@ -95,8 +95,8 @@ final class ObjectCommands {
 
     private static void putCurrent(Transaction tx, byte[] version, ObjectHead head, List<byte[]> blocks,
             Optional<VersionRow> former, Graces graces, Optional<Instant> lastRead) {
-        FormerTable.makeWay(tx, head.key(), former, graces);
-        tx.record(Change.Kind.PUT, VersionTable.insert(tx, version, head, digest(blocks), blocks.size(), lastRead),
+        NoncurrentTable.supersede(tx, head.key(), former, graces);
+        tx.recordChange(Change.Kind.PUT, VersionTable.insert(tx, version, head, digest(blocks), blocks.size(), lastRead),
                 former);
     }
 
@@ -110,14 +110,14 @@ final class ObjectCommands {
         Optional<VersionRow> current = current(tx, command.key());
         Optional<VersionRow> target = command.version().isEmpty()
                 ? current
-                : VersionTable.narrow(tx.file(), command.key(), command.version().get());
-        if (!holds(command.condition(), target)) {
-            return new Outcome.Refused(unmet(target));
+                : VersionTable.findRow(tx.file(), command.key(), command.version().get());
+        if (!isConditionMet(command.condition(), target)) {
+            return new Outcome.Refused(conditionRefusal(target));
         }
         if (command.version().isEmpty() && tx.header().versioning != Versioning.OFF) {
-            FormerTable.makeWay(tx, command.key(), current, command.graces());
-            VersionRow marker = FormerTable.mark(tx, command.key(), command.marker());
-            tx.record(Change.Kind.MARKER, marker, current);
+            NoncurrentTable.supersede(tx, command.key(), current, command.graces());
+            VersionRow marker = NoncurrentTable.addDeleteMarker(tx, command.key(), command.marker());
+            tx.recordChange(Change.Kind.MARKER, marker, current);
             return new Outcome.Marked(marker.publicId());
         }
         Optional<Refusal> locked = target.flatMap(found -> found.value().lock().refusal(tx, command.bypass()));
@@ -126,23 +126,23 @@ final class ObjectCommands {
         }
         target.ifPresent(found -> {
             HistoryBatches.retire(tx, found, command.graces());
-            if (found.current() || current.isEmpty()) {
-                FormerTable.bringBack(tx, found.key());
+            if (found.isCurrent() || current.isEmpty()) {
+                NoncurrentTable.promoteLatest(tx, found.key());
             }
-            tx.record(Change.Kind.DELETE, found);
+            tx.recordChange(Change.Kind.DELETE, found);
         });
         if (target.isEmpty() && command.version().isEmpty()) {
-            ChangeTable.miss(tx, command.key(), command.marker());
+            ChangeTable.logMissedDelete(tx, command.key(), command.marker());
         }
         return new Outcome.Deleted(target.map(VersionRow::version), target.filter(VersionRow::isMarker).isPresent());
     }
 
     static Outcome encrypt(Transaction tx, ObjectCommand.EncryptObject command) {
         ObjectHead head = command.commit().head();
-        ObjectHead plain = head.with(head.key(), Envelope.replace(head.attributes(), Optional.empty()));
+        ObjectHead plain = head.withKeyAndAttributes(head.key(), Envelope.replace(head.attributes(), Optional.empty()));
         Optional<VersionRow> found = current(tx, head.key()).filter(row -> row.version().equals(command.expected())
-                && !row.value().named() && (row.value().placement() == VersionRow.Placement.LOCAL || isCopied(tx, row))
-                && VersionTable.whole(tx.file(), row).head().equals(plain));
+                && !row.value().named() && (row.value().placement() == VersionRow.Placement.LOCAL || hasProtectionCopy(tx, row))
+                && VersionTable.loadVersion(tx.file(), row).head().equals(plain));
         if (found.isEmpty() || tx.header().versioning == Versioning.ENABLED) {
             return new Outcome.Refused(new Refusal.ConditionFailed());
         }
@@ -152,13 +152,13 @@ final class ObjectCommands {
         if (outcome instanceof Outcome.Written) {
             VersionRow made = current(tx, head.key()).orElseThrow();
             Long lastRead = old.lastRead() == null ? null : Math.max(old.lastRead(), made.created());
-            new VersionRow(made.utf8(), made.raw(), made.size(), made.created(), lastRead, old.stays(), tx.now(),
-                    made.value(), made.shelf()).update(tx);
+            new VersionRow(made.keyBytes(), made.rawId(), made.size(), made.created(), lastRead, old.exemptUntil(), tx.now(),
+                    made.value(), made.table()).update(tx);
         }
         return outcome;
     }
 
-    private static boolean isCopied(Transaction tx, VersionRow row) {
+    private static boolean hasProtectionCopy(Transaction tx, VersionRow row) {
         return ProtectionRow.of(tx).exists() && row.value().placement() == VersionRow.Placement.BOTH
                 && !IntentTable.hasOpen(tx.file(), row.version());
     }
@@ -167,7 +167,7 @@ final class ObjectCommands {
         Outcome outcome = commit(tx.importing(command.modified()), command.commit());
         if (outcome instanceof Outcome.Written && command.lastRead().isPresent()) {
             VersionRow made = current(tx, command.commit().head().key()).orElseThrow();
-            made.readAt(tx, Math.max(command.lastRead().get().toEpochMilli(), made.created())).update(tx);
+            made.withLastRead(tx, Math.max(command.lastRead().get().toEpochMilli(), made.created())).update(tx);
         }
         return outcome;
     }
@@ -176,15 +176,15 @@ final class ObjectCommands {
     static Outcome importObjects(Transaction tx, ObjectCommand.ImportObjects command) {
         List<ObjectKey> keys = command.objects().stream().map(object -> object.commit().head().key()).toList();
         Map<ObjectKey, VersionRow> current = new HashMap<>();
-        VersionTable.narrow(tx.file(), keys).forEach(row -> current.put(row.key(), row));
-        VersionTable.requireNone(tx.file(), keys.stream().filter(key -> !current.containsKey(key)).toList());
+        VersionTable.findRows(tx.file(), keys).forEach(row -> current.put(row.key(), row));
+        VersionTable.verifyAbsent(tx.file(), keys.stream().filter(key -> !current.containsKey(key)).toList());
         var writes = WriteTable.states(tx.file(),
                 command.objects().stream().map(object -> object.commit().write()).toList());
         List<Outcome> outcomes = new ArrayList<>();
         for (ObjectCommand.ImportObject object : command.objects()) {
             CommitObject commit = object.commit();
             WriteState state = writes.getOrDefault(commit.write(), WriteState.UNKNOWN);
-            if (state == WriteState.UNKNOWN && Extent.of(commit.metachunks()).isWhole(commit.head().storedSize())) {
+            if (state == WriteState.UNKNOWN && Extent.of(commit.metachunks()).isComplete(commit.head().storedSize())) {
                 outcomes.add(commit(tx.importing(object.modified()), commit, state,
                         Optional.ofNullable(current.get(commit.head().key())), object.lastRead()));
             } else {
@@ -207,8 +207,8 @@ final class ObjectCommands {
     /** Replaces attributes in place. The version keeps its ID, because its data and locations are unchanged. */
     static Outcome replaceAttributes(Transaction tx, ReplaceAttributes command) {
         Optional<VersionRow> current = current(tx, command.key());
-        if (!holds(command.condition(), current)) {
-            return new Outcome.Refused(unmet(current));
+        if (!isConditionMet(command.condition(), current)) {
+            return new Outcome.Refused(conditionRefusal(current));
         }
         if (current.isEmpty()) {
             // The expected version may be noncurrent, in which case the caller can copy it to a new version.
@@ -221,7 +221,7 @@ final class ObjectCommands {
         ObjectVersion expected = VersionTable.current(tx.file(), command.key()).orElseThrow();
         HistoryLog.beforeEdit(tx, current.get());
         VersionTable.replaceAttributes(tx, current.get(), expected, command.attributes(), command.tags());
-        tx.record(Change.Kind.ATTRIBUTES, current.get());
+        tx.recordChange(Change.Kind.ATTRIBUTES, current.get());
         return new Outcome.Written(command.expected(), tx.date(), tx.publicId(command.expected()));
     }
 
@@ -235,8 +235,8 @@ final class ObjectCommands {
     }
 
     static Outcome updateAttributes(Transaction tx, ObjectCommand.UpdateAttributes command) {
-        Optional<VersionRow> current = current(tx, command.key()).filter(row -> row.is(command.version())
-                && VersionTable.whole(tx.file(), row).head().attributes().equals(command.expected()));
+        Optional<VersionRow> current = current(tx, command.key()).filter(row -> row.hasId(command.version())
+                && VersionTable.loadVersion(tx.file(), row).head().attributes().equals(command.expected()));
         if (current.isEmpty()) {
             return new Outcome.Refused(new Refusal.ConditionFailed());
         }
@@ -246,56 +246,56 @@ final class ObjectCommands {
         HistoryLog.beforeEdit(tx, current.get());
         VersionTable.editAttributes(tx, current.get(), _ -> command.attributes());
         VersionTable.reindex(tx, current.get(), command.attributes());
-        tx.record(Change.Kind.ATTRIBUTES, current.get());
+        tx.recordChange(Change.Kind.ATTRIBUTES, current.get());
         return new Outcome.Done();
     }
 
     /** Replaces a version's tags. A move in progress is unaffected. */
-    static Outcome tag(Transaction tx, TagObject command) {
-        Optional<VersionRow> version = VersionTable.narrow(tx.file(), command.key(), command.version().orElse(null));
+    static Outcome replaceTags(Transaction tx, TagObject command) {
+        Optional<VersionRow> version = VersionTable.findRow(tx.file(), command.key(), command.version().orElse(null));
         if (version.filter(found -> !found.isMarker()).isEmpty()) {
-            VersionTable.requireNone(tx.file(), command.key().utf8());
+            VersionTable.verifyAbsent(tx.file(), command.key().utf8());
             return new Outcome.Refused(
                     command.version().isPresent() ? new Refusal.NoSuchVersion() : new Refusal.NoSuchKey());
         }
         HistoryLog.beforeEdit(tx, version.get());
-        version.get().with(tx, version.get().value().tagged(command.tags())).update(tx);
-        tx.record(command.tags().equals(Tags.NONE) ? Change.Kind.UNTAGGED : Change.Kind.TAGS, version.get());
+        version.get().withValue(tx, version.get().value().withTags(command.tags())).update(tx);
+        tx.recordChange(command.tags().equals(Tags.NONE) ? Change.Kind.UNTAGGED : Change.Kind.TAGS, version.get());
         return new Outcome.Done();
     }
 
     static Outcome setAcl(Transaction tx, ObjectCommand.SetObjectAcl command) {
-        Optional<VersionRow> row = VersionTable.narrow(tx.file(), command.key(), command.version())
+        Optional<VersionRow> row = VersionTable.findRow(tx.file(), command.key(), command.version())
                 .filter(found -> !found.isMarker());
         if (row.isEmpty()) {
-            VersionTable.requireNone(tx.file(), command.key().utf8());
+            VersionTable.verifyAbsent(tx.file(), command.key().utf8());
             return new Outcome.Refused(new Refusal.NoSuchVersion());
         }
         VersionTable.editAttributes(tx, row.get(), attributes -> attributes.withSystem(Acl.NAME, command.acl()));
-        tx.record(Change.Kind.ACL, row.get());
+        tx.recordChange(Change.Kind.ACL, row.get());
         return new Outcome.Done();
     }
 
     /** Returns the refusal for a failed condition, which is NoSuchKey if the object is missing, as in S3. */
-    static Refusal unmet(Optional<VersionRow> current) {
+    static Refusal conditionRefusal(Optional<VersionRow> current) {
         return current.isPresent() ? new Refusal.ConditionFailed() : new Refusal.NoSuchKey();
     }
 
     /** Finds the current version and, if there is none, verifies that damage is not hiding it. */
     static Optional<VersionRow> current(Transaction tx, ObjectKey key) {
-        Optional<VersionRow> current = VersionTable.narrow(tx.file(), key, null);
+        Optional<VersionRow> current = VersionTable.findRow(tx.file(), key, null);
         if (current.isEmpty()) {
-            VersionTable.requireNone(tx.file(), key.utf8());
+            VersionTable.verifyAbsent(tx.file(), key.utf8());
         }
         return current;
     }
 
-    static boolean holds(WriteCondition condition, Optional<VersionRow> current) {
+    static boolean isConditionMet(WriteCondition condition, Optional<VersionRow> current) {
         return switch (condition) {
             case WriteCondition.Always _ -> true;
             case WriteCondition.IfAbsent _ -> current.isEmpty();
             case WriteCondition.IfPresent _ -> current.isPresent();
-            case WriteCondition.IfVersion(var version) -> current.filter(found -> found.is(version)).isPresent();
+            case WriteCondition.IfVersion(var version) -> current.filter(found -> found.hasId(version)).isPresent();
             case WriteCondition.IfMatch(String etag) ->
                 current.filter(found -> found.value().etag().equals(etag)).isPresent();
         };

@@ -15,7 +15,7 @@ import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
-import io.spillway.cluster.directory.sqlite.RuleBrokenException;
+import io.spillway.cluster.directory.sqlite.ConstraintViolationException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,13 +31,13 @@ public final class OperationTable {
               id BLOB PRIMARY KEY, time INTEGER NOT NULL, outcome BLOB NOT NULL,
               crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""";
     /** The retention is far longer than any proposal is retried. */
-    private static final Duration KEPT = Duration.ofHours(1);
+    private static final Duration RETENTION = Duration.ofHours(1);
     /** All members must delete the same rows, so a file below level 24 keeps the retention of format 23. */
-    private static final Duration KEPT_AT_BASE = Duration.ofHours(24);
+    private static final Duration BASE_LEVEL_RETENTION = Duration.ofHours(24);
     /** Deleting this many rows delays other writes by a few milliseconds. */
-    private static final int TRIMMED_AT_ONCE = 2_000;
+    private static final int TRIM_BATCH_SIZE = 2_000;
     /** Each operation prunes more rows than it adds, so that the table shrinks after a burst. */
-    private static final int FORGOTTEN_AT_ONCE = 4;
+    private static final int PRUNED_PER_OPERATION = 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(OperationTable.class);
 
@@ -48,11 +48,11 @@ public final class OperationTable {
      *
      * @param undo reverts a refused command's changes in memory
      */
-    public static byte[] answer(Database file, Operation operation, long now, Supplier<Outcome> command,
+    public static byte[] applyOnce(Database file, Operation operation, long now, Supplier<Outcome> command,
             Runnable undo) {
-        return answer(file, operation, now, () -> {
+        return applyOnce(file, operation, now, () -> {
             file.update("SAVEPOINT operation");
-            Outcome outcome = outcome(operation, command);
+            Outcome outcome = runCommand(operation, command);
             if (outcome instanceof Outcome.Refused) {
                 file.update("ROLLBACK TO operation");
                 undo.run();
@@ -68,9 +68,9 @@ public final class OperationTable {
      *
      * @throws NeedsSavepointException if the command is refused
      */
-    static byte[] answerWithoutSavepoint(Database file, Operation operation, long now, Supplier<Outcome> command) {
-        return answer(file, operation, now, () -> {
-            Outcome outcome = outcome(operation, command);
+    static byte[] applyOnceWithoutSavepoint(Database file, Operation operation, long now, Supplier<Outcome> command) {
+        return applyOnce(file, operation, now, () -> {
+            Outcome outcome = runCommand(operation, command);
             if (outcome instanceof Outcome.Refused) {
                 throw new NeedsSavepointException();
             }
@@ -81,7 +81,7 @@ public final class OperationTable {
     /** The caller has to roll its whole transaction back, and repeat it with savepoints. */
     static final class NeedsSavepointException extends RuntimeException {}
 
-    private static byte[] answer(Database file, Operation operation, long now, Supplier<Outcome> applied) {
+    private static byte[] applyOnce(Database file, Operation operation, long now, Supplier<Outcome> applied) {
         Optional<byte[]> known = find(file, operation.id());
         if (known.isPresent()) {
             return known.get();
@@ -95,10 +95,10 @@ public final class OperationTable {
      * Runs a command and turns an internal error into a refusal. Otherwise log replay would crash the node at every
      * start.
      */
-    private static Outcome outcome(Operation operation, Supplier<Outcome> command) {
+    private static Outcome runCommand(Operation operation, Supplier<Outcome> command) {
         try {
             return command.get();
-        } catch (RuleBrokenException e) {
+        } catch (ConstraintViolationException e) {
             return new Outcome.Refused(new Refusal.WriteMismatch("an id of the command is in use already"));
         } catch (DamagedFileException | VolumeFailedException | FormatTooNewException e) {
             throw e;
@@ -112,19 +112,19 @@ public final class OperationTable {
     }
 
     /** Returns the stored outcome of an operation that the file has already applied. */
-    public static byte[] remembered(Database file, Operation operation) {
+    public static byte[] storedOutcome(Database file, Operation operation) {
         return find(file, operation.id()).orElseGet(
                 () -> CommandCodec.encode(new Outcome.Unknown("the operation was already processed, but its result has expired")));
     }
 
     private static Optional<byte[]> find(Database file, OperationId id) {
         return file.one("SELECT id, time, outcome, crc FROM operation WHERE id=?", row -> {
-            row.begin();
+            row.startChecksum();
             row.bytes(1);
             row.number(2);
             byte[] outcome = row.bytes(3);
             try {
-                row.require("operation", 4);
+                row.verifyChecksum("operation", 4);
                 return outcome;
             } catch (DamagedRowException e) {
                 // The operation was applied all the same, and must not be again.
@@ -138,23 +138,23 @@ public final class OperationTable {
         file.updateChecked("INSERT INTO operation VALUES (?,?,?,?)", raw(id), now, outcome);
     }
 
-    public static void forgetOld(Database file, FormatLevel level, long now, int added) {
-        forget(file, now - (level.isAtLeast(FormatLevel.V24) ? KEPT : KEPT_AT_BASE).toMillis(),
-                FORGOTTEN_AT_ONCE * added);
+    public static void pruneExpired(Database file, FormatLevel level, long now, int added) {
+        pruneBefore(file, now - (level.isAtLeast(FormatLevel.V24) ? RETENTION : BASE_LEVEL_RETENTION).toMillis(),
+                PRUNED_PER_OPERATION * added);
     }
 
     /** Whether a trim would remove at least half a page. */
     static boolean needsTrim(Database file, long now) {
         return file.one("SELECT count(*) FROM (SELECT time FROM operation ORDER BY id LIMIT ?) WHERE time < ?",
-                row -> row.number(1), TRIMMED_AT_ONCE, now - KEPT.toMillis()).orElse(0L) >= TRIMMED_AT_ONCE / 2;
+                row -> row.number(1), TRIM_BATCH_SIZE, now - RETENTION.toMillis()).orElse(0L) >= TRIM_BATCH_SIZE / 2;
     }
 
     static Outcome trim(Transaction tx) {
-        delete(tx.file(), tx.now() - KEPT.toMillis(), TRIMMED_AT_ONCE);
+        delete(tx.file(), tx.now() - RETENTION.toMillis(), TRIM_BATCH_SIZE);
         return new Outcome.Done();
     }
 
-    private static void forget(Database file, long kept, int limit) {
+    private static void pruneBefore(Database file, long kept, int limit) {
         if (file.one("SELECT time FROM operation ORDER BY id LIMIT 1", row -> row.number(1)).orElse(kept) < kept) {
             delete(file, kept, limit);
         }

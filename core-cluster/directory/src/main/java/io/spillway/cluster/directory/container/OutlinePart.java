@@ -28,17 +28,17 @@ public final class OutlinePart implements RemoteCalls.Cursor {
      * Reading a column costs as much as finding its row, so a negative time flags the rows whose other columns are
      * needed.
      */
-    private static final String PAGE_OF = """
+    private static final String SELECT_PAGE = """
             SELECT key, size, iif(touched IS NULL, created, -1 - created), last_read, stays,
               iif(touched IS NULL, NULL, value)
             FROM version WHERE key>? AND key<=? ORDER BY key LIMIT ?""";
     /** This many ranges balance two threads for any key distribution. */
-    private static final int PARTS = 64;
+    private static final int MAX_PARTS = 64;
     /** Reading this many rows delays a client by a few milliseconds. */
-    private static final int PAGE = 1_000;
+    private static final int PAGE_SIZE = 1_000;
     private static final byte[] BEFORE_ALL = {};
     /** No key has this byte, since none has it in UTF-8. */
-    private static final byte[] BEHIND_ALL = {(byte) 0xff};
+    private static final byte[] AFTER_ALL_KEYS = {(byte) 0xff};
 
     private byte[] after;
     private final byte[] last;
@@ -54,13 +54,13 @@ public final class OutlinePart implements RemoteCalls.Cursor {
      * row.
      */
     static List<OutlinePart> of(Database file) {
-        if (file.one("SELECT 1 FROM version LIMIT 1 OFFSET ?", row -> row.number(1), PAGE).isEmpty()) {
-            return List.of(new OutlinePart(BEFORE_ALL, BEHIND_ALL));
+        if (file.one("SELECT 1 FROM version LIMIT 1 OFFSET ?", row -> row.number(1), PAGE_SIZE).isEmpty()) {
+            return List.of(new OutlinePart(BEFORE_ALL, AFTER_ALL_KEYS));
         }
         long first = created(file, "ASC");
         long span = created(file, "DESC") - first;
         TreeSet<ObjectKey> ends = new TreeSet<>();
-        LongStream.range(1, PARTS).map(part -> first + span / PARTS * part).forEach(
+        LongStream.range(1, MAX_PARTS).map(part -> first + span / MAX_PARTS * part).forEach(
                 time -> file.one("SELECT key FROM version WHERE created>=? ORDER BY created LIMIT 1",
                         row -> Ids.key(row.bytes(1)), time).ifPresent(ends::add));
         List<OutlinePart> parts = new ArrayList<>();
@@ -69,7 +69,7 @@ public final class OutlinePart implements RemoteCalls.Cursor {
             parts.add(new OutlinePart(after, end.utf8()));
             after = end.utf8();
         }
-        parts.add(new OutlinePart(after, BEHIND_ALL));
+        parts.add(new OutlinePart(after, AFTER_ALL_KEYS));
         return parts;
     }
 
@@ -79,7 +79,7 @@ public final class OutlinePart implements RemoteCalls.Cursor {
     }
 
     List<Outline> next(Database file) {
-        List<Outline> page = file.all(PAGE_OF, OutlinePart::read, after, last, PAGE);
+        List<Outline> page = file.all(SELECT_PAGE, OutlinePart::read, after, last, PAGE_SIZE);
         if (!page.isEmpty()) {
             after = page.getLast().key().getBytes(StandardCharsets.UTF_8);
         }
@@ -87,9 +87,9 @@ public final class OutlinePart implements RemoteCalls.Cursor {
     }
 
     List<Outline> nextWithMetadata(Database file) {
-        List<VersionRow> page = VersionTable.narrow(file, Ids.next(after), Ids.next(last), PAGE);
+        List<VersionRow> page = VersionTable.listRows(file, Ids.successor(after), Ids.successor(last), PAGE_SIZE);
         if (!page.isEmpty()) {
-            after = page.getLast().utf8();
+            after = page.getLast().keyBytes();
         }
         return page.stream().map(row -> CandidatePage.candidate(file, row, false))
                 .map(version -> new Outline(version.generation().key().value(), version.generation().length(),

@@ -12,21 +12,21 @@ final class PackCommit {
     private final Transaction tx;
     private final long garbageNote;
     private final RemoteObject remote;
-    private final Optional<PackTable.Stored> known;
+    private final Optional<PackTable.PackRow> known;
     private final long id;
     private PackTable.Share live = PackTable.Share.NONE;
 
-    private PackCommit(Transaction tx, long garbageNote, RemoteObject remote, Optional<PackTable.Stored> known) {
+    private PackCommit(Transaction tx, long garbageNote, RemoteObject remote, Optional<PackTable.PackRow> known) {
         this.tx = tx;
         this.garbageNote = garbageNote;
         this.remote = remote;
         this.known = known;
-        this.id = known.map(PackTable.Stored::id).orElseGet(() -> PackTable.next(tx.file()));
+        this.id = known.map(PackTable.PackRow::id).orElseGet(() -> PackTable.nextId(tx.file()));
     }
 
     /** Returns nothing if the collector may have deleted the pack: its note is due, or no version needs it. */
     static Optional<PackCommit> begin(Transaction tx, long garbageNote, RemoteObject remote) {
-        if (GarbageTable.expected(tx, garbageNote, remote.key()).isPresent()) {
+        if (GarbageTable.findUncommittedPack(tx, garbageNote, remote.key()).isPresent()) {
             return Optional.of(new PackCommit(tx, garbageNote, remote, Optional.empty()));
         }
         return PackTable.find(tx.file(), remote).filter(pack -> pack.versions() > 0)
@@ -44,11 +44,11 @@ final class PackCommit {
     /** Stores the pack's row. Entries that no command has committed yet count as dead. */
     void store(Evidence evidence, int entryCount, long filled, Instant compactionDue) {
         if (known.isPresent()) {
-            PackTable.grow(tx, known.get(), live, entryCount, filled);
+            PackTable.addVersions(tx, known.get(), live, entryCount, filled);
         } else if (live.versions() > 0) {
             PackTable.insert(tx, id, remote, evidence, live, filled,
                     Optional.of(compactionDue).filter(_ -> live.versions() < entryCount));
-            GarbageTable.forget(tx, garbageNote);
+            GarbageTable.deleteNote(tx, garbageNote);
         }
     }
 }

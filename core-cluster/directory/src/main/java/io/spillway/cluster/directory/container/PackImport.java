@@ -32,9 +32,9 @@ final class PackImport {
             return new Outcome.Refused(new Refusal.ConditionFailed());
         }
         List<ObjectKey> keys = command.objects().stream().map(object -> object.head().key()).toList();
-        Set<ObjectKey> existing = VersionTable.narrow(tx.file(), keys).stream().map(VersionRow::key)
+        Set<ObjectKey> existing = VersionTable.findRows(tx.file(), keys).stream().map(VersionRow::key)
                 .collect(Collectors.toSet());
-        VersionTable.requireNone(tx.file(), keys.stream().filter(key -> !existing.contains(key)).toList());
+        VersionTable.verifyAbsent(tx.file(), keys.stream().filter(key -> !existing.contains(key)).toList());
         List<Outcome> outcomes = new ArrayList<>();
         try (var intents = new IntentTable.Writer(tx)) {
             for (ObjectCommand.PackedObject object : command.objects()) {
@@ -55,18 +55,18 @@ final class PackImport {
                 receipt.storageClass(), Duration.ZERO);
         byte[] id = Ids.raw(object.version());
         byte[] blocks = object.blocks().bytes();
-        new MetachunkTable.Stored(id, 0, 0, object.head().storedSize(), new byte[0], null,
-                new MetachunkTable.Place(pack.id(), object.entry()), blocks, null, null).insert(tx);
+        new MetachunkTable.MetachunkRow(id, 0, 0, object.head().storedSize(), new byte[0], null,
+                new MetachunkTable.PackLocation(pack.id(), object.entry()), blocks, null, null).insert(tx);
         pack.addVersion(object.entry());
-        FormerTable.makeWay(tx, object.head().key(), Optional.empty(), command.graces());
+        NoncurrentTable.supersede(tx, object.head().key(), Optional.empty(), command.graces());
         VersionRow row = VersionTable.insert(tx, id, object.head(), ObjectCommands.digest(List.of(blocks)), 1,
                 object.lastRead(), Optional.of(movement));
         var intent = new Intent(new IntentId(object.version().value()), command.container(),
                 new Generation(object.head().key(), object.version(), row.size(), row.digest()), receipt.cause(),
                 movement, tx.instant(), new TransitionState.Released(receipt.remote(), receipt.evidence()));
         intents.insert(intent);
-        tx.record(Change.Kind.PUT, row);
-        IntentCommands.by(tx, intent).record(Change.Kind.TIERED, row);
+        tx.recordChange(Change.Kind.PUT, row);
+        IntentCommands.withOriginOf(tx, intent).recordChange(Change.Kind.TIERED, row);
         return new Outcome.Written(object.version(), tx.date(), tx.publicId(object.version()));
     }
 }

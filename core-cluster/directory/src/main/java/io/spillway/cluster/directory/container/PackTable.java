@@ -50,9 +50,9 @@ final class PackTable {
      * @param live the versions that reference the pack
      * @param filled the known bytes of its live and dead entries
      * @param notes references by garbage notes, and by versions whose move to another target may be reverted
-     * @param worn the garbage note that schedules compaction; null without dead bytes
+     * @param compactionNote the garbage note that schedules compaction; null without dead bytes
      */
-    record Stored(long id, RemoteObject object, Share live, long filled, long notes, @Nullable Long worn) {
+    record PackRow(long id, RemoteObject object, Share live, long filled, long notes, @Nullable Long compactionNote) {
         long versions() {
             return live.versions;
         }
@@ -62,12 +62,12 @@ final class PackTable {
             return versions() + notes > 1;
         }
 
-        private Stored with(Share alive, long keeping) {
-            return new Stored(id, object, alive, Math.max(filled, alive.bytes), keeping, worn);
+        private PackRow withReferences(Share alive, long keeping) {
+            return new PackRow(id, object, alive, Math.max(filled, alive.bytes), keeping, compactionNote);
         }
 
-        private Stored wornBy(@Nullable Long note) {
-            return new Stored(id, object, live, filled, notes, note);
+        private PackRow withCompactionNote(@Nullable Long note) {
+            return new PackRow(id, object, live, filled, notes, note);
         }
 
         private void store(Transaction tx) {
@@ -80,31 +80,31 @@ final class PackTable {
             }
             if (unused) {
                 tx.file().update("DELETE FROM pack WHERE id=?", id);
-                ProofTable.forget(tx, id);
-                if (worn != null) {
-                    GarbageTable.forget(tx, worn);
+                VerificationTable.delete(tx, id);
+                if (compactionNote != null) {
+                    GarbageTable.deleteNote(tx, compactionNote);
                 }
             } else {
                 tx.file().updateChecked("REPLACE INTO pack VALUES (?,?,?,?,?,?,?,?)", id, IntentCodec.encode(object),
-                        versions(), live.bytes, filled, notes, worn);
+                        versions(), live.bytes, filled, notes, compactionNote);
             }
         }
     }
 
     /** Reads the row whose columns begin at this one. */
-    static Stored read(Row row, int first) throws SQLException {
-        row.begin();
+    static PackRow read(Row row, int first) throws SQLException {
+        row.startChecksum();
         long id = row.number(first);
         byte[] object = row.bytes(first + 1);
         Share live = new Share(row.number(first + 2), row.number(first + 3));
         long filled = row.number(first + 4);
         long notes = row.number(first + 5);
-        Long worn = row.numberOrNull(first + 6);
-        row.require("pack", first + 7);
-        return new Stored(id, IntentCodec.remote(object), live, filled, notes, worn);
+        Long compactionNote = row.numberOrNull(first + 6);
+        row.verifyChecksum("pack", first + 7);
+        return new PackRow(id, IntentCodec.decodeRemote(object), live, filled, notes, compactionNote);
     }
 
-    static long next(Database file) {
+    static long nextId(Database file) {
         return file.one("SELECT coalesce(max(id),0)+1 FROM pack", row -> row.number(1)).orElseThrow();
     }
 
@@ -117,12 +117,12 @@ final class PackTable {
      */
     static void insert(Transaction tx, long id, RemoteObject object, Evidence first, Share live, long filled,
             Optional<Instant> dead) {
-        Long worn = dead.isPresent() ? Long.valueOf(GarbageTable.noteDead(tx, object, dead.get())) : null;
-        new Stored(id, object, live, Math.max(filled, live.bytes), 0, worn).store(tx);
-        ProofTable.insert(tx, id, first);
+        Long compactionNote = dead.isPresent() ? Long.valueOf(GarbageTable.noteDeadBytes(tx, object, dead.get())) : null;
+        new PackRow(id, object, live, Math.max(filled, live.bytes), 0, compactionNote).store(tx);
+        VerificationTable.insert(tx, id, first);
     }
 
-    static boolean isAny(Database file) {
+    static boolean hasPacks(Database file) {
         return file.one("SELECT 1 FROM pack LIMIT 1", _ -> true).orElse(false);
     }
 
@@ -130,117 +130,117 @@ final class PackTable {
      * Adds a version's reference to a remote object of another site. An existing row is reused, or the object could be
      * deleted while other versions need it.
      */
-    static long point(Transaction tx, RemoteObject object, Evidence first, Share version) {
-        Optional<Stored> known = find(tx.file(), object);
+    static long addReference(Transaction tx, RemoteObject object, Evidence first, Share version) {
+        Optional<PackRow> known = find(tx.file(), object);
         if (known.isPresent()) {
-            Stored pack = known.get();
-            revive(tx, pack.with(pack.live.plus(version), pack.notes));
+            PackRow pack = known.get();
+            revive(tx, pack.withReferences(pack.live.plus(version), pack.notes));
             return pack.id;
         }
-        long id = next(tx.file());
+        long id = nextId(tx.file());
         insert(tx, id, object, first, version, version.bytes, Optional.empty());
         return id;
     }
 
     /** Adds versions to a pack, and cancels its compaction once all entries are live. */
-    static void grow(Transaction tx, Stored pack, Share more, long entries, long filled) {
+    static void addVersions(Transaction tx, PackRow pack, Share more, long entries, long filled) {
         boolean whole = pack.versions() + more.versions == entries;
-        if (whole && pack.worn != null) {
-            GarbageTable.forget(tx, pack.worn);
+        if (whole && pack.compactionNote != null) {
+            GarbageTable.deleteNote(tx, pack.compactionNote);
         }
         Share live = pack.live.plus(more);
-        new Stored(pack.id, pack.object, live, Math.max(filled, live.bytes), pack.notes, whole ? null : pack.worn)
+        new PackRow(pack.id, pack.object, live, Math.max(filled, live.bytes), pack.notes, whole ? null : pack.compactionNote)
                 .store(tx);
     }
 
-    static Optional<Stored> find(Database file, RemoteObject object) {
+    static Optional<PackRow> find(Database file, RemoteObject object) {
         return file.one(SELECT + "WHERE substr(p.object, -16)=substr(?1, -16) AND p.object=?1", row -> read(row, 1),
                 IntentCodec.encode(object));
     }
 
-    static Optional<Stored> find(Database file, long id) {
+    static Optional<PackRow> find(Database file, long id) {
         return file.one(SELECT + "WHERE p.id=?", row -> read(row, 1), id);
     }
 
-    static Stored get(Database file, long id) {
+    static PackRow get(Database file, long id) {
         return find(file, id).orElseThrow(() -> new DamagedRowException(
                 file.file() + " is damaged: it does not say which remote object holds the bytes of an object"));
     }
 
     /** Updates a pack's location after one of its mirrors has moved. */
-    static void rename(Transaction tx, Stored pack, RemoteObject object, Evidence first) {
-        new Stored(pack.id, object, pack.live, pack.filled, pack.notes, pack.worn).store(tx);
-        ProofTable.insert(tx, pack.id, first);
-        if (pack.worn != null) {
-            GarbageTable.rename(tx, pack.worn, object);
+    static void updateLocation(Transaction tx, PackRow pack, RemoteObject object, Evidence first) {
+        new PackRow(pack.id, object, pack.live, pack.filled, pack.notes, pack.compactionNote).store(tx);
+        VerificationTable.insert(tx, pack.id, first);
+        if (pack.compactionNote != null) {
+            GarbageTable.updateLocation(tx, pack.compactionNote, object);
         }
     }
 
     /** Lists packs after an ID, in ID order. */
-    static List<Stored> behind(Database file, long id, int limit) {
+    static List<PackRow> listAfter(Database file, long id, int limit) {
         return file.all(SELECT + "WHERE p.id>? ORDER BY p.id LIMIT ?", row -> read(row, 1), id, limit);
     }
 
     /** Replaces the references of some versions by that of a garbage note. */
-    static RemoteObject leave(Transaction tx, long id, Share leaving) {
-        return leave(tx, id, leaving, 1);
+    static RemoteObject retireShare(Transaction tx, long id, Share leaving) {
+        return retireShare(tx, id, leaving, 1);
     }
 
-    static RemoteObject leave(Transaction tx, long id, Share leaving, int notes) {
-        Stored pack = get(tx.file(), id);
-        pack.with(pack.live.minus(leaving), pack.notes + notes).store(tx);
+    static RemoteObject retireShare(Transaction tx, long id, Share leaving, int notes) {
+        PackRow pack = get(tx.file(), id);
+        pack.withReferences(pack.live.minus(leaving), pack.notes + notes).store(tx);
         return pack.object;
     }
 
     /** Merges the references of versions that have moved to another target into that of one garbage note. */
-    static RemoteObject join(Transaction tx, long id, long versions) {
-        Stored pack = get(tx.file(), id);
-        pack.with(pack.live, pack.notes - versions + 1).store(tx);
+    static RemoteObject mergeReferences(Transaction tx, long id, long versions) {
+        PackRow pack = get(tx.file(), id);
+        pack.withReferences(pack.live, pack.notes - versions + 1).store(tx);
         return pack.object;
     }
 
     /** Turns a garbage note's reference back into a live version's. */
-    static void comeBack(Transaction tx, long id, Share version) {
-        Stored pack = get(tx.file(), id);
-        revive(tx, pack.with(pack.live.plus(version), pack.notes - 1));
+    static void restoreShare(Transaction tx, long id, Share version) {
+        PackRow pack = get(tx.file(), id);
+        revive(tx, pack.withReferences(pack.live.plus(version), pack.notes - 1));
     }
 
     /** Counts a version that points to the pack again, while its note stays. */
     static void addShare(Transaction tx, long id, Share version) {
-        Stored pack = get(tx.file(), id);
-        revive(tx, pack.with(pack.live.plus(version), pack.notes));
+        PackRow pack = get(tx.file(), id);
+        revive(tx, pack.withReferences(pack.live.plus(version), pack.notes));
     }
 
     /**
      * Stores a pack that has gained a version. A compaction that lapsed while it had no live versions becomes due
      * again.
      */
-    private static void revive(Transaction tx, Stored pack) {
-        boolean isOverdue = pack.worn != null && !GarbageTable.isThere(tx.file(), pack.worn);
-        (isOverdue ? pack.wornBy(GarbageTable.noteDead(tx, pack.object, tx.instant())) : pack).store(tx);
+    private static void revive(Transaction tx, PackRow pack) {
+        boolean isOverdue = pack.compactionNote != null && !GarbageTable.exists(tx.file(), pack.compactionNote);
+        (isOverdue ? pack.withCompactionNote(GarbageTable.noteDeadBytes(tx, pack.object, tx.instant())) : pack).store(tx);
     }
 
     /** Drops a garbage note's reference. If other references remain, the pack is compacted by {@code due}. */
-    static void settle(Transaction tx, long id, Optional<Instant> due) {
-        Stored pack = get(tx.file(), id);
+    static void dropNoteReference(Transaction tx, long id, Optional<Instant> due) {
+        PackRow pack = get(tx.file(), id);
         // Schedule compaction even without live versions, since a move to another target may be reverted.
-        Long worn = pack.worn == null && pack.isShared() && due.isPresent()
-                ? Long.valueOf(GarbageTable.noteDead(tx, pack.object, due.get()))
-                : pack.worn;
-        pack.with(pack.live, pack.notes - 1).wornBy(worn).store(tx);
+        Long compactionNote = pack.compactionNote == null && pack.isShared() && due.isPresent()
+                ? Long.valueOf(GarbageTable.noteDeadBytes(tx, pack.object, due.get()))
+                : pack.compactionNote;
+        pack.withReferences(pack.live, pack.notes - 1).withCompactionNote(compactionNote).store(tx);
     }
 
     /** Schedules another compaction if a version has returned to the pack since the last one began. */
-    static void rewritten(Transaction tx, RemoteObject object) {
+    static void finishCompaction(Transaction tx, RemoteObject object) {
         find(tx.file(), object).filter(pack -> pack.versions() > 0).ifPresent(pack -> pack
-                .wornBy(GarbageTable.noteDead(tx, object, tx.instant().plus(Duration.ofDays(1)))).store(tx));
+                .withCompactionNote(GarbageTable.noteDeadBytes(tx, object, tx.instant().plus(Duration.ofDays(1)))).store(tx));
     }
 
-    /** Returns the pack's compaction state; see {@link Garbage#worn}. */
-    static Optional<Garbage.Worn> worn(Database file, RemoteObject object) {
+    /** Returns the pack's compaction state; see {@link Garbage#packUtilisation}. */
+    static Optional<Garbage.Worn> findCompactionCandidate(Database file, RemoteObject object) {
         return find(file, object).filter(pack -> pack.versions() > 0 && pack.notes == 0 && pack.filled > 0)
-                .flatMap(pack -> Optional.ofNullable(pack.worn).flatMap(note -> GarbageTable.dead(file, note))
+                .flatMap(pack -> Optional.ofNullable(pack.compactionNote).flatMap(note -> GarbageTable.findDeadBytes(file, note))
                         .map(note -> new Garbage.Worn(note, (double) pack.live.bytes / pack.filled,
-                                ProofTable.find(file, pack.id).orElseThrow().first().at())));
+                                VerificationTable.find(file, pack.id).orElseThrow().first().at())));
     }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the versions that are read from some packs. No index leads from a pack to them, so it begins with the newest versions. */
 public final class PackedWalk implements RemoteCalls.Cursor {
     /** The row limit per table keeps each read short. */
-    private static final int ROWS = 1000;
+    private static final int ROWS_PER_STEP = 1000;
 
     private static final byte[] LAST = {-1, -1};
 
@@ -53,11 +53,11 @@ public final class PackedWalk implements RemoteCalls.Cursor {
             for (Found row : rows) {
                 Long pack = row.pack();
                 if (pack != null && packs.contains(pack)) {
-                    CandidatePage.exact(file, Ids.key(row.key()), Ids.version(row.version()))
+                    CandidatePage.findVersion(file, Ids.key(row.key()), Ids.version(row.version()))
                             .ifPresent(version -> packed.add(new RemoteObjects.Packed(pack, version)));
                 }
             }
-            tables.compute(table, (_, _) -> rows.size() < ROWS ? null : rows.getLast());
+            tables.compute(table, (_, _) -> rows.size() < ROWS_PER_STEP ? null : rows.getLast());
         }
         return packed;
     }
@@ -68,7 +68,7 @@ public final class PackedWalk implements RemoteCalls.Cursor {
                 + " v LEFT JOIN metachunk m ON m.owner=v.version AND m.idx=0 WHERE ";
         return table.equals("version")
                 ? file.all(select + "(v.created, v.key, v.version)<(?,?,?) ORDER BY v.created DESC, v.key DESC,"
-                        + " v.version DESC LIMIT ?", reader, last.created(), last.key(), last.version(), ROWS)
-                : file.all(select + "v.version<? ORDER BY v.version DESC LIMIT ?", reader, last.version(), ROWS);
+                        + " v.version DESC LIMIT ?", reader, last.created(), last.key(), last.version(), ROWS_PER_STEP)
+                : file.all(select + "v.version<? ORDER BY v.version DESC LIMIT ?", reader, last.version(), ROWS_PER_STEP);
     }
 }

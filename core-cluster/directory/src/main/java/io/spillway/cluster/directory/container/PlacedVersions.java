@@ -27,45 +27,45 @@ public final class PlacedVersions implements RemoteCalls.Cursor {
     }
 
     List<Placed> step(Database file, int limit) {
-        List<VersionRow> rows = new ArrayList<>(FormerTable.older(file, key, stamp, limit));
+        List<VersionRow> rows = new ArrayList<>(NoncurrentTable.older(file, key, stamp, limit));
         if (rows.size() < limit) {
-            rows.addAll(FormerTable.range(file, Ids.next(key), KeyRange.BEHIND_ALL, limit - rows.size()));
+            rows.addAll(NoncurrentTable.range(file, Ids.successor(key), KeyRange.AFTER_ALL_KEYS, limit - rows.size()));
         }
         over = rows.size() < limit;
         List<Placed> placed = new ArrayList<>();
         Optional<VersionRow> before = Optional.empty();
         Place place = Place.CURRENT;
         for (VersionRow row : rows) {
-            place = before.isPresent() && Arrays.equals(before.get().utf8(), row.utf8())
+            place = before.isPresent() && Arrays.equals(before.get().keyBytes(), row.keyBytes())
                     ? new Place(place.number() + 1, replacedAt(row, before.get()), row.isMarker())
-                    : place(file, row);
-            if (place.number() > 1 || FormerTable.alone(file, row.key()).isPresent()) {
+                    : rankOf(file, row);
+            if (place.number() > 1 || NoncurrentTable.findSoleMarker(file, row.key()).isPresent()) {
                 placed.add(new Placed(CandidatePage.candidate(file, row, IntentTable.hasOpen(file, row.version())),
                         place));
             }
             before = Optional.of(row);
         }
         before.ifPresent(last -> {
-            key = last.utf8();
+            key = last.keyBytes();
             stamp = last.value().stamp();
         });
         return placed;
     }
 
-    static Optional<Place> place(Database file, ObjectKey key, VersionId version) {
-        return VersionTable.narrow(file, key, version).map(row -> row.current() ? Place.CURRENT : place(file, row));
+    static Optional<Place> rankOf(Database file, ObjectKey key, VersionId version) {
+        return VersionTable.findRow(file, key, version).map(row -> row.isCurrent() ? Place.CURRENT : rankOf(file, row));
     }
 
-    private static Place place(Database file, VersionRow row) {
-        Optional<VersionRow> current = VersionTable.narrow(file, row.key(), null);
+    private static Place rankOf(Database file, VersionRow row) {
+        Optional<VersionRow> current = VersionTable.findRow(file, row.key(), null);
         long newer = file.one("SELECT count(*) FROM former WHERE key=? AND stamp>?", found -> found.number(1),
-                row.utf8(), row.value().stamp()).orElse(0L);
+                row.keyBytes(), row.value().stamp()).orElse(0L);
         Optional<VersionRow> successor = newer == 0
                 ? current
                 : file.one(
-                        "SELECT " + FormerTable.COLUMNS
+                        "SELECT " + NoncurrentTable.COLUMNS
                                 + " FROM former v WHERE v.key=? AND v.stamp>? ORDER BY v.stamp LIMIT 1",
-                        FormerTable::read, row.utf8(), row.value().stamp());
+                        NoncurrentTable::read, row.keyBytes(), row.value().stamp());
         return new Place(newer + 1 + (current.isPresent() ? 1 : 0),
                 successor.map(next -> replacedAt(row, next)).orElse(null),
                 row.isMarker());
@@ -78,6 +78,6 @@ public final class PlacedVersions implements RemoteCalls.Cursor {
     private static Instant replacedAt(VersionRow version, VersionRow successor) {
         return Instant.ofEpochMilli(successor.created() >= version.created()
                 ? successor.created()
-                : Math.max(successor.created(), successor.version().written().toEpochMilli()));
+                : Math.max(successor.created(), successor.version().writtenAt().toEpochMilli()));
     }
 }

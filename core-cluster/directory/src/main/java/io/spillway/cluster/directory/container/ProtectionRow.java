@@ -34,15 +34,15 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
     /** The settings of a bucket that has no protection row. */
     static final ProtectionRow NONE = new ProtectionRow(null, 0, 0, 0, -1, null, null, null);
     /** A protected bucket always needs some history, because a restore falls back to overwritten versions. */
-    private static final long PROTECTED_KEEP = Duration.ofMinutes(10).toMillis();
+    private static final long MIN_PROTECTED_HISTORY_MILLIS = Duration.ofMinutes(10).toMillis();
 
     static ProtectionRow load(Database file, Header header) {
         return !header.level.isAtLeast(FormatLevel.V25) ? NONE : file.one("SELECT * FROM protection", row -> {
-            row.begin();
+            row.startChecksum();
             row.number(1);
             var read = new ProtectionRow(row.textOrNull(2), row.number(3), row.number(4), row.number(5), row.number(6),
                     row.numberOrNull(7), row.numberOrNull(8), row.bytesOrNull(9));
-            row.require("protection", 10);
+            row.verifyChecksum("protection", 10);
             return read;
         }).orElse(NONE);
     }
@@ -68,12 +68,12 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
     }
 
     /** Returns how long replaced versions are currently retained, or 0. */
-    long keepAt(long passed) {
-        return Math.max(historyAt(passed), target == null ? 0 : PROTECTED_KEEP);
+    long retentionAt(long passed) {
+        return Math.max(historyLengthAt(passed), target == null ? 0 : MIN_PROTECTED_HISTORY_MILLIS);
     }
 
     /** The length of the history that a policy has asked for, which is what a secondary site keeps too. */
-    long historyAt(long passed) {
+    long historyLengthAt(long passed) {
         return Math.max(keep, passed < formerUntil ? formerKeep : 0);
     }
 
@@ -90,32 +90,32 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
     }
 
     /** The recovery point is withdrawn, since its backup has the wrong times. */
-    ProtectionRow redated(ClockFault fault) {
+    ProtectionRow withCorrectedTimes(ClockFault fault) {
         long start = since < fault.wrongFrom() ? since : fault.correct(since) - 1;
         return new ProtectionRow(target, keep, formerKeep, formerUntil, start, null, null, seed);
     }
 
     /** Returns whether this site logs history events itself. Replicated changes carry their own events. */
-    static boolean logs(Transaction tx) {
-        return tx.header().state == Header.State.OPEN && of(tx).keepAt(tx.passed()) > 0;
+    static boolean isLoggingHistory(Transaction tx) {
+        return tx.header().state == Header.State.OPEN && of(tx).retentionAt(tx.safeTime()) > 0;
     }
 
-    ProtectionRow since(long time) {
+    ProtectionRow withStart(long time) {
         return new ProtectionRow(target, keep, formerKeep, formerUntil, Math.max(since, time), point, mark, seed);
     }
 
-    ProtectionRow seeded(byte @Nullable [] next) {
+    ProtectionRow withSeedPosition(byte @Nullable [] next) {
         return new ProtectionRow(target, keep, formerKeep, formerUntil, since, point, mark, next);
     }
 
-    ProtectionRow published(@Nullable Long time, @Nullable Long last) {
+    ProtectionRow withRecoveryPoint(@Nullable Long time, @Nullable Long last) {
         return new ProtectionRow(target, keep, formerKeep, formerUntil, since, time, last, seed);
     }
 
     /** Withdraws the recovery point, when the last backup no longer supports one. */
     static void withdrawPoint(Transaction tx) {
         if (of(tx).point != null) {
-            of(tx).published(null, null).store(tx);
+            of(tx).withRecoveryPoint(null, null).store(tx);
         }
     }
 
@@ -123,14 +123,14 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         ProtectionRow old = of(tx);
         long keep = command.keep().toMillis();
         String target = command.target().orElse(null);
-        long inForce = old.keepAt(tx.passed());
+        long inForce = old.retentionAt(tx.safeTime());
         boolean shortens = keep < old.keep;
         var next = new ProtectionRow(target, keep, shortens ? inForce : old.formerKeep,
-                shortens ? tx.passed() + History.SHORTENING.toMillis() : old.formerUntil,
+                shortens ? tx.safeTime() + History.SHORTENING_DELAY.toMillis() : old.formerUntil,
                 inForce == 0 ? tx.commitTime() : old.since, old.point, old.mark, old.seed);
         if (!Objects.equals(target, old.target)) {
             UnprotectedTable.clear(tx);
-            next = next.published(null, null).seeded(target == null ? null : new byte[0]);
+            next = next.withRecoveryPoint(null, null).withSeedPosition(target == null ? null : new byte[0]);
         }
         next.store(tx);
         tx.recordSettings();
@@ -140,7 +140,7 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
     /** Begins the history again, after changes of another site that were not logged. */
     static void restartHistory(Transaction tx) {
         if (of(tx).exists()) {
-            of(tx).since(tx.commitTime()).store(tx);
+            of(tx).withStart(tx.commitTime()).store(tx);
         }
     }
 
@@ -149,7 +149,7 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         ProtectionRow row = of(tx);
         if (row.exists()) {
             UnprotectedTable.clear(tx);
-            row.published(null, null).seeded(row.target == null ? null : new byte[0]).store(tx);
+            row.withRecoveryPoint(null, null).withSeedPosition(row.target == null ? null : new byte[0]).store(tx);
         }
     }
 
@@ -158,7 +158,7 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         ProtectionRow row = of(tx);
         long point = command.point().toEpochMilli();
         if (row.target != null && row.seed == null && (command.mark().isPresent() || point + 1 >= row.since)) {
-            row.published(point, command.mark().orElse(null)).store(tx);
+            row.withRecoveryPoint(point, command.mark().orElse(null)).store(tx);
         }
         return new Outcome.Done();
     }
@@ -167,17 +167,17 @@ record ProtectionRow(@Nullable String target, long keep, long formerKeep, long f
         if (target == null) {
             return new ProtectionQueue.Progress(false, Optional.empty(), 0, Optional.empty());
         }
-        Optional<Long> oldest = UnprotectedTable.oldest(file);
+        Optional<Long> oldest = UnprotectedTable.oldestWaitingTime(file);
         Optional<Instant> recoveryPoint = Optional.empty();
         if (point != null && oldest.filter(time -> time == 0).isEmpty()) {
             // If the backup lacked nothing, it still lacks nothing up to the next change.
-            long complete = mark == null || HistoryLog.isTrimmedBehind(file, mark)
+            long complete = mark == null || HistoryLog.isTrimmedAfter(file, mark)
                     ? point
-                    : HistoryLog.timeBehind(file, mark).map(time -> time - 1).orElse(Long.MAX_VALUE);
+                    : HistoryLog.timeOfEventAfter(file, mark).map(time -> time - 1).orElse(Long.MAX_VALUE);
             long safe = Math.min(complete, oldest.map(time -> time - 1).orElse(Long.MAX_VALUE));
             recoveryPoint = Optional.of(safe == Long.MAX_VALUE ? Instant.MAX : Instant.ofEpochMilli(safe));
         }
-        return new ProtectionQueue.Progress(seed != null, oldest.map(Instant::ofEpochMilli), HistoryLog.last(file),
+        return new ProtectionQueue.Progress(seed != null, oldest.map(Instant::ofEpochMilli), HistoryLog.lastSequence(file),
                 recoveryPoint);
     }
 }

@@ -24,7 +24,7 @@ final class ReadTable {
             CREATE TABLE heat (
               version BLOB PRIMARY KEY, times BLOB NOT NULL, ranged INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""";
     /** A range request within this time of a read counts as part of that read. */
-    private static final Duration ONE_READ = Duration.ofHours(1);
+    private static final Duration SAME_READ_WINDOW = Duration.ofHours(1);
 
     /**
      * A version's read times, newest first.
@@ -41,7 +41,7 @@ final class ReadTable {
 
     private ReadTable() {}
 
-    /** SQL for whether a read of version {@code v}, the latest being 1, came after a {@link #time} that is bound to it. */
+    /** SQL for whether a read of version {@code v}, the latest being 1, came after a {@link #encodeTime} that is bound to it. */
     static String isAfter(int rank) {
         return "EXISTS (SELECT 1 FROM heat WHERE version=v.version AND substr(times," + ((rank - 1) * Long.BYTES + 1)
                 + ",8)>?)";
@@ -51,11 +51,11 @@ final class ReadTable {
      * Returns a query prefix that supplies an empty {@code heat} table if needed. A file gets the table only with its
      * first change after an upgrade.
      */
-    static String standIn(Database file) {
+    static String missingTablePrefix(Database file) {
         return file.hasTable("heat") ? "" : "WITH heat (version, times) AS (VALUES (NULL, NULL)) ";
     }
 
-    static byte[] time(long millis) {
+    static byte[] encodeTime(long millis) {
         return ByteBuffer.allocate(Long.BYTES).putLong(millis).array();
     }
 
@@ -66,16 +66,16 @@ final class ReadTable {
                 : load(file, version).map(Reads::times);
     }
 
-    static Outcome count(Transaction tx, TieringCommand.CountReads command) {
+    static Outcome countReads(Transaction tx, TieringCommand.CountReads command) {
         for (TieringCommand.ReadCount read : command.reads()) {
-            VersionTable.narrow(tx.file(), read.key(), read.version()).ifPresent(version -> count(tx, version, read));
+            VersionTable.findRow(tx.file(), read.key(), read.version()).ifPresent(version -> countReads(tx, version, read));
         }
         return new Outcome.Done();
     }
 
-    private static void count(Transaction tx, VersionRow version, TieringCommand.ReadCount read) {
+    private static void countReads(Transaction tx, VersionRow version, TieringCommand.ReadCount read) {
         Reads before = load(tx.file(), version).orElse(Reads.NONE);
-        boolean continues = Duration.between(before.latest(), read.at()).abs().compareTo(ONE_READ) < 0;
+        boolean continues = Duration.between(before.latest(), read.at()).abs().compareTo(SAME_READ_WINDOW) < 0;
         if (read.starts() == 0 && continues) {
             return;
         }
@@ -84,8 +84,8 @@ final class ReadTable {
         store(tx, version,
                 new Reads(Stream
                         .concat(earlier,
-                                Collections.nCopies(Math.clamp(read.starts(), 1, Facts.MOST_READS), read.at()).stream())
-                        .sorted(Comparator.reverseOrder()).limit(Facts.MOST_READS).toList(), read.starts() == 0));
+                                Collections.nCopies(Math.clamp(read.starts(), 1, Facts.MAX_READS), read.at()).stream())
+                        .sorted(Comparator.reverseOrder()).limit(Facts.MAX_READS).toList(), read.starts() == 0));
         // The second site gets a busy version once an hour, not once a minute.
         if (!VersionTable.noteRead(tx, version, read.at())
                 && !before.latest().truncatedTo(ChronoUnit.HOURS).equals(read.at().truncatedTo(ChronoUnit.HOURS))) {
@@ -94,7 +94,7 @@ final class ReadTable {
     }
 
     /** Takes the other site's reads of a version, unless this site has later ones. */
-    static void arrive(Transaction tx, VersionRow version, List<Instant> times) {
+    static void applyReplicated(Transaction tx, VersionRow version, List<Instant> times) {
         Reads theirs = new Reads(times, false);
         if (!theirs.latest().isBefore(load(tx.file(), version).orElse(Reads.NONE).latest())) {
             store(tx, version, theirs);
@@ -103,27 +103,27 @@ final class ReadTable {
 
     static void remove(Transaction tx, VersionRow version) {
         if (version.lastRead() != null && tx.header().level.isAtLeast(FormatLevel.V25)) {
-            tx.file().update("DELETE FROM heat WHERE version=?", version.raw());
+            tx.file().update("DELETE FROM heat WHERE version=?", version.rawId());
         }
     }
 
     private static Optional<Reads> load(Database file, VersionRow version) {
         return file.one("SELECT version, times, ranged, crc FROM heat WHERE version=?", row -> {
-            row.begin();
+            row.startChecksum();
             byte[] _ = row.bytes(1);
             LongBuffer times = ByteBuffer.wrap(row.bytes(2)).asLongBuffer();
             boolean ranged = row.number(3) != 0;
-            row.require("heat", 4);
+            row.verifyChecksum("heat", 4);
             return new Reads(
                     IntStream.range(0, times.limit()).mapToObj(at -> Instant.ofEpochMilli(times.get(at))).toList(),
                     ranged);
-        }, version.raw());
+        }, version.rawId());
     }
 
     private static void store(Transaction tx, VersionRow version, Reads reads) {
         ByteBuffer times = ByteBuffer.allocate(reads.times().size() * Long.BYTES);
         reads.times().forEach(time -> times.putLong(time.toEpochMilli()));
-        tx.file().updateChecked("REPLACE INTO heat VALUES (?,?,?,?)", version.raw(), times.array(),
+        tx.file().updateChecked("REPLACE INTO heat VALUES (?,?,?,?)", version.rawId(), times.array(),
                 reads.ranged() ? 1 : 0);
     }
 }

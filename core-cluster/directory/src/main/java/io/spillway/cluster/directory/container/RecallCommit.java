@@ -25,14 +25,14 @@ import io.spillway.cluster.directory.TieringCommand.RecalledVersion;
 /** Applies {@link CommitRecalls}: points a batch of versions at their recalled bytes, each on its own conditions. */
 final class RecallCommit {
     /** Bounds the size of one garbage note, since collectors read hundreds at a time. */
-    private static final int NOTE_BYTES = 8 << 10;
+    private static final int MAX_NOTE_BYTES = 8 << 10;
     /** The encoded size of a version's previous location, without its key. */
-    private static final int WAY_BACK_BYTES = 170;
+    private static final int PREVIOUS_LOCATION_BYTES = 170;
 
     private final Transaction tx;
     private final IntentTable.Writer intents;
     private final BatchRows rows;
-    private final GarbageTable.Released replaced = new GarbageTable.Released();
+    private final GarbageTable.ChunkBatch replaced = new GarbageTable.ChunkBatch();
     private final Map<Long, List<WayBack>> leavingByPack = new TreeMap<>();
 
     private RecallCommit(Transaction tx, IntentTable.Writer intents, List<IntentId> ids) {
@@ -54,16 +54,16 @@ final class RecallCommit {
                 } else if (write != WriteState.COMMITTED
                         && recalled.metachunk().location() instanceof Location.Local(var replicas)) {
                     // The files of a committed write are in use, because this command repeats an earlier one.
-                    Relocation.giveUpWrite(tx, recalled.write().value(), replicas);
+                    Relocation.abortWrite(tx, recalled.write().value(), replicas);
                 }
             }
-            batch.noteGarbage(tx.after(command.graces().remote()));
+            batch.noteGarbage(tx.timeAfter(command.graces().remote()));
         }
         return new Outcome.Taken(taken, tx.instant());
     }
 
     private boolean commit(RecalledVersion recalled) {
-        Optional<IntentTable.Stored> stored = rows.takeIntent(recalled.intent())
+        Optional<IntentTable.IntentRow> stored = rows.takeIntent(recalled.intent())
                 .filter(found -> found.intent().state() instanceof TransitionState.Planned
                         && found.intent().movement() instanceof Movement.Recall);
         if (stored.isEmpty()) {
@@ -73,30 +73,30 @@ final class RecallCommit {
         Optional<VersionRow> version = rows.takeVersion(intent.generation());
         if (version.isEmpty()) {
             intents.store(stored.get(),
-                    IntentCommands.at(intent, new TransitionState.Abandoned("the object was overwritten or deleted")));
+                    IntentCommands.withState(intent, new TransitionState.Abandoned("the object was overwritten or deleted")));
             return false;
         }
-        List<MetachunkTable.Stored> metachunks = rows.takeMetachunks(version.get());
+        List<MetachunkTable.MetachunkRow> metachunks = rows.takeMetachunks(version.get());
         if (metachunks.size() != 1 || !matches(metachunks.getFirst(), recalled.metachunk())) {
             return false;
         }
         relocate(version.get(), metachunks.getFirst(), recalled);
-        Relocation.markRecalled(IntentCommands.by(tx, intent), version.get());
-        intents.store(stored.get(), IntentCommands.at(intent, new TransitionState.Recalled()));
+        Relocation.markRecalled(IntentCommands.withOriginOf(tx, intent), version.get());
+        intents.store(stored.get(), IntentCommands.withState(intent, new TransitionState.Recalled()));
         return true;
     }
 
-    private static boolean matches(MetachunkTable.Stored row, Metachunk copy) {
+    private static boolean matches(MetachunkTable.MetachunkRow row, Metachunk copy) {
         return row.remote() != null && row.length() == copy.length()
                 && Arrays.equals(row.blocks(), copy.blocks().bytes())
                 && (copy.location() instanceof Location.Local
                         || (copy.location() instanceof Location.Inline(var bytes) && bytes.length() == row.length()));
     }
 
-    private void relocate(VersionRow version, MetachunkTable.Stored row, RecalledVersion recalled) {
+    private void relocate(VersionRow version, MetachunkTable.MetachunkRow row, RecalledVersion recalled) {
         boolean keepsCopy = Relocation.keepsCopy(tx, version);
         if (!keepsCopy) {
-            MetachunkTable.Place place = Objects.requireNonNull(row.remote());
+            MetachunkTable.PackLocation place = Objects.requireNonNull(row.remote());
             leavingByPack.computeIfAbsent(place.pack(), _ -> new ArrayList<>()).add(new WayBack(
                     new Generation(version.key(), version.version(), version.size(), version.digest()),
                     Objects.requireNonNullElse(version.value().storageClass(), ObjectStat.STANDARD),
@@ -107,21 +107,21 @@ final class RecallCommit {
         }
         byte[] write = Ids.raw(recalled.write());
         var near = (Location.Near) recalled.metachunk().location();
-        MetachunkTable.setNear(tx, row, near, write, keepsCopy);
+        MetachunkTable.setRecalledLocation(tx, row, near, write, keepsCopy);
         if (near instanceof Location.Local) {
             WriteTable.commitNew(tx, write, 1);
         }
     }
 
     private void noteGarbage(long remoteDue) {
-        replaced.note(tx);
+        replaced.flush(tx);
         leavingByPack.forEach((pack, versions) -> {
             List<List<WayBack>> groups = new ArrayList<>();
             int from = 0;
             int bytes = 0;
             for (int to = 1; to <= versions.size(); to++) {
-                bytes += WAY_BACK_BYTES + versions.get(to - 1).generation().key().utf8().length;
-                if (bytes >= NOTE_BYTES || to == versions.size()) {
+                bytes += PREVIOUS_LOCATION_BYTES + versions.get(to - 1).generation().key().utf8().length;
+                if (bytes >= MAX_NOTE_BYTES || to == versions.size()) {
                     groups.add(versions.subList(from, to));
                     from = to;
                     bytes = 0;

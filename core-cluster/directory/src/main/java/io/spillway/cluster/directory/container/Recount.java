@@ -15,7 +15,7 @@ import io.spillway.cluster.directory.sqlite.LoggedFile;
  */
 final class Recount {
     /** Counting this many rows blocks writers for about a millisecond. */
-    private static final int PAGE = 2000;
+    private static final int PAGE_SIZE = 2000;
     /** Sorts after every key in UTF-8. */
     private static final String END = "x'ff'";
     private static final AtomicLong RECOUNTS = new AtomicLong();
@@ -28,7 +28,7 @@ final class Recount {
     }
 
     /** Returns the actual usage minus the usage stored in the header. */
-    Usage missing() {
+    Usage computeCorrection() {
         try {
             int _ = file.write(writer -> {
                 writer.execute("CREATE TEMP TABLE " + tally + " (tbl, passed, objects, bytes)");
@@ -36,7 +36,7 @@ final class Recount {
             });
             count("version");
             count("former");
-            return file.write(writer -> writer.allOnce("""
+            return file.write(writer -> writer.allUncached("""
                     SELECT v.objects, v.bytes, f.objects, f.bytes FROM %1$s v, %1$s f
                     WHERE v.tbl='version' AND f.tbl='former'""".formatted(tally),
                     row -> new Usage(row.number(1), row.number(2), row.number(3), row.number(4)), List.of()).getFirst()
@@ -64,7 +64,7 @@ final class Recount {
             // A reader finds the page's end, so the writer never waits for the disk.
             Optional<byte[]> end = file.read(reader -> reader.one(
                     "SELECT key FROM " + table + " WHERE key>? ORDER BY key LIMIT 1 OFFSET ?", row -> row.bytes(1),
-                    after, PAGE));
+                    after, PAGE_SIZE));
             more = file.write(writer -> {
                 writer.execute("""
                         UPDATE %1$s SET passed=%3$s, (objects, bytes)=(

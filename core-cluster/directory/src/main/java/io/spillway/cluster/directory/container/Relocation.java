@@ -29,7 +29,7 @@ final class Relocation {
      * A replaced protection copy stays as long as the backups that reference it. This is a constant because a commit
      * carries no grace period.
      */
-    private static final Duration REPLACED_COPY = Duration.ofDays(30);
+    private static final Duration REPLACED_COPY_GRACE = Duration.ofDays(30);
 
     private Relocation() {}
 
@@ -42,12 +42,12 @@ final class Relocation {
     record Tiered(long change, Optional<Former> former) {}
 
     /** Points a version at a remote object of its own. */
-    static Tiered toTarget(Transaction tx, VersionRow version, List<PackEntry> entries, Committed committed,
+    static Tiered commitToTarget(Transaction tx, VersionRow version, List<PackEntry> entries, Committed committed,
             Movement.Tier tier) {
-        long pack = PackTable.next(tx.file());
+        long pack = PackTable.nextId(tx.file());
         PackTable.insert(tx, pack, committed.remote(), committed.evidence(), Share.of(entries),
                 PackEntry.bytes(entries), Optional.empty());
-        return toTarget(tx, version, MetachunkTable.rows(tx.file(), version.raw()), pack, entries, tier);
+        return commitToTarget(tx, version, MetachunkTable.rows(tx.file(), version.rawId()), pack, entries, tier);
     }
 
     /**
@@ -56,72 +56,72 @@ final class Relocation {
      *
      * @param places the metachunks' positions in the pack, in order
      */
-    static Tiered toTarget(Transaction tx, VersionRow version, List<MetachunkTable.Stored> metachunks, long pack,
+    static Tiered commitToTarget(Transaction tx, VersionRow version, List<MetachunkTable.MetachunkRow> metachunks, long pack,
             List<PackEntry> places,
             Movement.Tier tier) {
         Optional<Former> former = version.value().placement() == Placement.REMOTE
                 ? Optional.of(leaveTarget(tx, version))
                 : Optional.empty();
         if (version.value().placement() == Placement.BOTH) {
-            GarbageTable.noteShare(tx, version.raw(), Optional.empty(), tx.after(REPLACED_COPY));
+            GarbageTable.noteShare(tx, version.rawId(), Optional.empty(), tx.timeAfter(REPLACED_COPY_GRACE));
         }
-        UnprotectedTable.remove(tx, version.raw());
+        UnprotectedTable.remove(tx, version.rawId());
         MetachunkTable.setRemote(tx, metachunks, pack, places);
-        VersionTable.place(tx, version, former.isPresent() ? Placement.REMOTE : Placement.BOTH, tier.target(),
+        VersionTable.setPlacement(tx, version, former.isPresent() ? Placement.REMOTE : Placement.BOTH, tier.target(),
                 former.isPresent() ? tier.storageClass() : null);
-        return new Tiered(tx.record(Change.Kind.TIERED, version), former);
+        return new Tiered(tx.recordChange(Change.Kind.TIERED, version), former);
     }
 
     private static Former leaveTarget(Transaction tx, VersionRow version) {
-        long pack = MetachunkTable.pack(tx.file(), version.raw());
+        long pack = MetachunkTable.pack(tx.file(), version.rawId());
         String storageClass = version.value().storageClass();
-        List<PackEntry> places = places(tx, version);
-        return new Former(pack, PackTable.leave(tx, pack, Share.of(places)), storageClass == null ? "" : storageClass,
+        List<PackEntry> places = packEntries(tx, version);
+        return new Former(pack, PackTable.retireShare(tx, pack, Share.of(places)), storageClass == null ? "" : storageClass,
                 places);
     }
 
     /** Reverts a version to its previous target, after the new location failed its second verification. */
-    static void backToFormer(Transaction tx, VersionRow version, Former former, Graces graces) {
-        GarbageTable.noteShare(tx, version.raw(), Optional.empty(),
-                tx.after(graces.remote()));
-        PackTable.comeBack(tx, former.pack(), Share.of(former.places()));
-        MetachunkTable.setRemote(tx, version.raw(), former.pack(), former.places());
+    static void revertToPreviousTarget(Transaction tx, VersionRow version, Former former, Graces graces) {
+        GarbageTable.noteShare(tx, version.rawId(), Optional.empty(),
+                tx.timeAfter(graces.remote()));
+        PackTable.restoreShare(tx, former.pack(), Share.of(former.places()));
+        MetachunkTable.setRemote(tx, version.rawId(), former.pack(), former.places());
         // One of two mirrors may have moved to another target since.
-        VersionTable.place(tx, version, Placement.REMOTE, PackTable.get(tx.file(), former.pack()).object().target(),
+        VersionTable.setPlacement(tx, version, Placement.REMOTE, PackTable.get(tx.file(), former.pack()).object().target(),
                 former.storageClass());
-        tx.record(Change.Kind.TIERED, version);
+        tx.recordChange(Change.Kind.TIERED, version);
     }
 
     /** Releases a version's local data. */
-    static void toRemote(Transaction tx, VersionRow version, Movement.Tier tier) {
-        toRemote(tx, version, tier.target(), tier.storageClass());
+    static void releaseLocal(Transaction tx, VersionRow version, Movement.Tier tier) {
+        releaseLocal(tx, version, tier.target(), tier.storageClass());
     }
 
     /** Points a version whose local data is lost at the pack from which it was recalled. */
-    static void backToRemote(Transaction tx, VersionRow version, long pack, WayBack wayBack) {
+    static void revertRecall(Transaction tx, VersionRow version, long pack, WayBack wayBack) {
         PackTable.addShare(tx, pack, Share.of(wayBack.entries()));
-        UnprotectedTable.remove(tx, version.raw());
-        MetachunkTable.setRemote(tx, version.raw(), pack, wayBack.entries());
+        UnprotectedTable.remove(tx, version.rawId());
+        MetachunkTable.setRemote(tx, version.rawId(), pack, wayBack.entries());
         // One of two mirrors may have moved to another target since.
-        toRemote(tx, version, PackTable.get(tx.file(), pack).object().target(), wayBack.storageClass());
+        releaseLocal(tx, version, PackTable.get(tx.file(), pack).object().target(), wayBack.storageClass());
     }
 
-    private static void toRemote(Transaction tx, VersionRow version, String target, String storageClass) {
-        var released = new GarbageTable.Released();
-        toRemote(tx, version, MetachunkTable.rows(tx.file(), version.raw()), target, storageClass, released);
-        released.note(tx);
+    private static void releaseLocal(Transaction tx, VersionRow version, String target, String storageClass) {
+        var released = new GarbageTable.ChunkBatch();
+        releaseLocal(tx, version, MetachunkTable.rows(tx.file(), version.rawId()), target, storageClass, released);
+        released.flush(tx);
     }
 
     /** Releases the local bytes of one of several versions, whose chunk files share garbage notes. */
-    static void toRemote(Transaction tx, VersionRow version, List<MetachunkTable.Stored> metachunks, String target,
-            String storageClass, GarbageTable.Released released) {
+    static void releaseLocal(Transaction tx, VersionRow version, List<MetachunkTable.MetachunkRow> metachunks, String target,
+            String storageClass, GarbageTable.ChunkBatch released) {
         MetachunkTable.releaseLocal(tx, metachunks, released);
-        VersionTable.place(tx, version, Placement.REMOTE, target, storageClass);
-        tx.record(Change.Kind.RELEASED, version);
+        VersionTable.setPlacement(tx, version, Placement.REMOTE, target, storageClass);
+        tx.recordChange(Change.Kind.RELEASED, version);
     }
 
     /** Returns the chunk replicas that a recall has written for each metachunk. */
-    static List<List<ChunkReplica>> chunks(Transaction tx, Fetched fetched) {
+    static List<List<ChunkReplica>> recalledChunks(Transaction tx, Fetched fetched) {
         return fetched.replicas().isEmpty()
                 ? MetachunkTable.of(tx.file(), Ids.raw(new WriteId(fetched.writeId()))).stream()
                         .map(Metachunk::location)
@@ -130,18 +130,18 @@ final class Relocation {
     }
 
     /** Points every metachunk at its chunks, which this write has brought. The remote object becomes garbage, unless it protects the version. */
-    static void toLocal(Transaction tx, VersionRow version, WriteId writeId, List<List<ChunkReplica>> chunks,
+    static void commitRecall(Transaction tx, VersionRow version, WriteId writeId, List<List<ChunkReplica>> chunks,
             Graces graces) {
-        byte[] id = version.raw();
+        byte[] id = version.rawId();
         boolean keepsCopy = keepsCopy(tx, version);
         if (keepsCopy) {
-            var replaced = new GarbageTable.Released();
+            var replaced = new GarbageTable.ChunkBatch();
             MetachunkTable.releaseLocal(tx, MetachunkTable.rows(tx.file(), id), replaced);
-            replaced.note(tx);
+            replaced.flush(tx);
         } else {
-            Optional<WayBack> wayBack = VersionTable.wholeKept(tx.file(), version.key(), version.version())
-                    .map(found -> wayBack(tx, version, found.storageClass()));
-            GarbageTable.noteShare(tx, id, wayBack, tx.after(graces.remote()));
+            Optional<WayBack> wayBack = VersionTable.findVersionAnywhere(tx.file(), version.key(), version.version())
+                    .map(found -> previousLocation(tx, version, found.storageClass()));
+            GarbageTable.noteShare(tx, id, wayBack, tx.timeAfter(graces.remote()));
         }
         byte[] write = Ids.raw(writeId);
         MetachunkTable.delete(tx, write);
@@ -160,11 +160,11 @@ final class Relocation {
     /** Updates the row of a version whose metachunks are local again, and logs the change. */
     static void markRecalled(Transaction tx, VersionRow version) {
         if (keepsCopy(tx, version)) {
-            VersionTable.place(tx, version, Placement.BOTH, version.value().target(), null);
-            tx.record(Change.Kind.RECALLED, version);
+            VersionTable.setPlacement(tx, version, Placement.BOTH, version.value().target(), null);
+            tx.recordChange(Change.Kind.RECALLED, version);
         } else {
             // Until the next protection copy is made, a restore reads the previous location.
-            localOnly(tx, version, tx.commitTime());
+            markLocalOnly(tx, version, tx.commitTime());
         }
     }
 
@@ -174,28 +174,28 @@ final class Relocation {
     }
 
     /** Drops a version's protection copy. */
-    static void dropCopy(Transaction tx, VersionRow version, Graces graces) {
-        GarbageTable.noteShare(tx, version.raw(), Optional.empty(), tx.after(graces.remote()));
-        MetachunkTable.forgetRemote(tx, version.raw());
-        localOnly(tx, version, 0);
+    static void dropProtectionCopy(Transaction tx, VersionRow version, Graces graces) {
+        GarbageTable.noteShare(tx, version.rawId(), Optional.empty(), tx.timeAfter(graces.remote()));
+        MetachunkTable.clearRemote(tx, version.rawId());
+        markLocalOnly(tx, version, 0);
     }
 
     /** Makes a version local-only again, because its upload failed the second verification or is no longer wanted. */
-    static void revoke(Transaction tx, VersionRow version, Movement.Tier tier, Graces graces) {
-        WayBack wayBack = wayBack(tx, version, tier.storageClass());
-        GarbageTable.noteShare(tx, version.raw(), Optional.of(wayBack), tx.after(graces.remote()));
-        MetachunkTable.forgetRemote(tx, version.raw());
-        localOnly(tx, version, 0);
+    static void revokeMove(Transaction tx, VersionRow version, Movement.Tier tier, Graces graces) {
+        WayBack wayBack = previousLocation(tx, version, tier.storageClass());
+        GarbageTable.noteShare(tx, version.rawId(), Optional.of(wayBack), tx.timeAfter(graces.remote()));
+        MetachunkTable.clearRemote(tx, version.rawId());
+        markLocalOnly(tx, version, 0);
     }
 
-    static WayBack wayBack(Transaction tx, VersionRow version, String storageClass) {
+    static WayBack previousLocation(Transaction tx, VersionRow version, String storageClass) {
         return new WayBack(new Generation(version.key(), version.version(), version.size(), version.digest()),
-                storageClass, places(tx, version));
+                storageClass, packEntries(tx, version));
     }
 
     /** Returns each metachunk's position in its remote object. */
-    private static List<PackEntry> places(Transaction tx, VersionRow version) {
-        return MetachunkTable.of(tx.file(), version.raw()).stream()
+    private static List<PackEntry> packEntries(Transaction tx, VersionRow version) {
+        return MetachunkTable.of(tx.file(), version.rawId()).stream()
                 .map(metachunk -> switch (metachunk.location()) {
                     case Location.Remote(RemoteCopy copy) -> copy;
                     case Location.Both(var _, RemoteCopy copy) -> copy;
@@ -209,20 +209,20 @@ final class Relocation {
      *
      * @param since from when a restore could not recover it; 0 if no restore could
      */
-    private static void localOnly(Transaction tx, VersionRow version, long since) {
+    private static void markLocalOnly(Transaction tx, VersionRow version, long since) {
         UnprotectedTable.addLocal(tx, version, since);
-        VersionTable.place(tx, version, Placement.LOCAL, null, null);
-        tx.record(Change.Kind.RECALLED, version);
+        VersionTable.setPlacement(tx, version, Placement.LOCAL, null, null);
+        tx.recordChange(Change.Kind.RECALLED, version);
     }
 
     /** Records the leftovers of an abandoned or retried attempt as garbage. */
-    static void leave(Transaction tx, Intent intent) {
+    static void discardAttempt(Transaction tx, Intent intent) {
         switch (intent.state()) {
             case TransitionState.Uploading(var attempt, var uploadId) -> noteAttempt(tx, intent, attempt, uploadId);
             case TransitionState.Uploaded uploaded -> noteAttempt(tx, intent, uploaded.attempt(), Optional.empty());
             case TransitionState.Verified verified -> noteAttempt(tx, intent, verified.attempt(), Optional.empty());
-            case TransitionState.Fetching fetching -> giveUpWrite(tx, fetching.writeId(), List.of());
-            case Fetched fetched -> giveUpWrite(tx, fetched.writeId(), fetched.replicas());
+            case TransitionState.Fetching fetching -> abortWrite(tx, fetching.writeId(), List.of());
+            case Fetched fetched -> abortWrite(tx, fetched.writeId(), fetched.replicas());
             // Deleting a version deletes its committed intent and records its remote object as garbage.
             case TransitionState.Planned _,Committed _,TransitionState.Released _,TransitionState.Recalled _,TransitionState.Abandoned _ -> {
                 // These states leave no garbage.
@@ -238,12 +238,12 @@ final class Relocation {
     }
 
     /** Aborts a recall's write, which makes its staged chunks garbage, and records the given chunks as garbage too. */
-    static void giveUpWrite(Transaction tx, String writeId, List<ChunkReplica> named) {
+    static void abortWrite(Transaction tx, String writeId, List<ChunkReplica> named) {
         WriteId write = new WriteId(writeId);
         WriteTable.abandon(tx, write);
         if (!named.isEmpty()) {
             GarbageTable.noteChunks(tx, named, Ids.raw(write));
-            WriteTable.addLive(tx, Ids.raw(write), 1);
+            WriteTable.addReferences(tx, Ids.raw(write), 1);
         }
     }
 }

@@ -22,7 +22,7 @@ import io.spillway.cluster.directory.sqlite.Database;
  */
 final class Renames {
     /** A secondary holds one version under a key, nearly always the first that left it. */
-    private static final int DEPARTURES = 16;
+    private static final int MAX_RENAMES_PER_KEY = 16;
 
     private Renames() {}
 
@@ -37,7 +37,7 @@ final class Renames {
         if (tx.header().versioning != Versioning.OFF) {
             return new Outcome.Refused(new Refusal.VersionStays());
         }
-        Transaction copying = tx.by(new Origin(tx.origin().by(), Origin.Way.COPY, tx.origin().request()));
+        Transaction copying = tx.withOrigin(new Origin(tx.origin().by(), Origin.Way.COPY, tx.origin().request()));
         if (command.renames().isEmpty()
                 || !command.renames().stream().allMatch(rename -> rename(copying, rename, command.graces()))) {
             return new Outcome.Refused(new Refusal.ConditionFailed());
@@ -47,19 +47,19 @@ final class Renames {
     }
 
     private static boolean rename(Transaction tx, ObjectCommand.RenameObjects.Rename rename, Graces graces) {
-        Optional<VersionRow> source = ObjectCommands.current(tx, rename.from()).filter(row -> row.is(rename.version()));
-        Optional<VersionRow> replaced = VersionTable.narrow(tx.file(), rename.to(), null);
+        Optional<VersionRow> source = ObjectCommands.current(tx, rename.from()).filter(row -> row.hasId(rename.version()));
+        Optional<VersionRow> replaced = VersionTable.findRow(tx.file(), rename.to(), null);
         VersionId found = replaced.map(VersionRow::version).orElse(VersionId.NULL);
         if (source.isEmpty() || !rename.replaces().orElse(found).equals(found)) {
             return false;
         }
         if (!rename.from().equals(rename.to())) {
-            replaced.ifPresent(row -> HistoryBatches.replace(tx, row, graces));
+            replaced.ifPresent(row -> HistoryBatches.retireOverwritten(tx, row, graces));
             source.get().delete(tx);
-            tx.record(Change.Kind.DELETE, source.get());
-            VersionRow renamed = source.get().renamed(tx, rename.to(), tx.stamp());
+            tx.recordChange(Change.Kind.DELETE, source.get());
+            VersionRow renamed = source.get().renamed(tx, rename.to(), tx.nextStamp());
             insert(tx, renamed, find(tx.file(), rename.version()).map(Keys::origin).orElse(rename.from()));
-            tx.record(Change.Kind.PUT, renamed, replaced);
+            tx.recordChange(Change.Kind.PUT, renamed, replaced);
         }
         return true;
     }
@@ -68,7 +68,7 @@ final class Renames {
     static Outcome move(Transaction tx, ObjectCommand.MoveObject command) {
         Outcome committed = ObjectCommands.commit(tx, command.commit());
         // Not a departure: the source's version does not live on under the new key.
-        Transaction deleting = tx.by(new Origin(tx.origin().by(), Origin.Way.DIRECT, tx.origin().request()));
+        Transaction deleting = tx.withOrigin(new Origin(tx.origin().by(), Origin.Way.DIRECT, tx.origin().request()));
         return committed instanceof Outcome.Written
                 && ObjectCommands.delete(deleting, command.delete()) instanceof Outcome.Refused
                         ? new Outcome.Refused(new Refusal.ConditionFailed())
@@ -78,24 +78,24 @@ final class Renames {
     /** Stores a version under its new key. */
     static void insert(Transaction tx, VersionRow renamed, ObjectKey origin) {
         renamed.insert(tx);
-        remember(tx, renamed.version(), new Keys(origin, renamed.key()));
+        saveKeys(tx, renamed.version(), new Keys(origin, renamed.key()));
         IntentTable.rekey(tx, renamed);
     }
 
-    static void remember(Transaction tx, VersionId version, Keys keys) {
+    static void saveKeys(Transaction tx, VersionId version, Keys keys) {
         if (tx.header().level.isAtLeast(FormatLevel.V24)) {
             tx.file().updateChecked("REPLACE INTO renamed VALUES (?,?,?,?)", Ids.raw(version), keys.origin.utf8(),
                     keys.present.utf8());
         }
     }
 
-    static void forget(Transaction tx, byte[] version) {
+    static void deleteKeys(Transaction tx, byte[] version) {
         if (tx.header().level.isAtLeast(FormatLevel.V24)) {
             tx.file().update("DELETE FROM renamed WHERE version=?", version);
         }
     }
 
-    static boolean any(Database file) {
+    static boolean hasRenames(Database file) {
         return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24)
                 && file.one("SELECT 1 FROM renamed LIMIT 1", _ -> true).isPresent();
     }
@@ -103,37 +103,37 @@ final class Renames {
     /** Returns the original and current keys of a renamed version. The file must be at level 24 or higher. */
     static Optional<Keys> find(Database file, VersionId version) {
         return file.one("SELECT version, origin, key, crc FROM renamed WHERE version=?", row -> {
-            row.begin();
+            row.startChecksum();
             row.bytes(1);
             byte[] origin = row.bytes(2);
             byte[] present = row.bytes(3);
-            row.require("renamed", 4);
+            row.verifyChecksum("renamed", 4);
             return new Keys(Ids.key(origin), Ids.key(present));
         }, Ids.raw(version));
     }
 
     /** The row of a version that was renamed. */
-    static Optional<VersionRow> follow(Database file, VersionId version) {
-        return any(file)
-                ? find(file, version).flatMap(keys -> VersionTable.keptAt(file, keys.present, version))
+    static Optional<VersionRow> findRenamedRow(Database file, VersionId version) {
+        return hasRenames(file)
+                ? find(file, version).flatMap(keys -> VersionTable.findRowIncludingExpired(file, keys.present, version))
                 : Optional.empty();
     }
 
     /** Whether a change is the half of a rename that frees the old key. */
-    static boolean isDeparture(Change change) {
+    static boolean isRenameSource(Change change) {
         return change.kind() == Change.Kind.DELETE && change.origin().way() == Origin.Way.COPY;
     }
 
     /** The present keys of the first versions that left a key after a position of the change log. */
-    static List<Section.Renamed> departures(Database file, ObjectKey key, long position) {
+    static List<Section.Renamed> renamesFrom(Database file, ObjectKey key, long position) {
         return file
                 .all("""
                         SELECT DISTINCT c.version FROM change c INDEXED BY change_renamed CROSS JOIN renamed r ON r.version=c.version
                         WHERE c.kind='DELETE' AND c.way='COPY' AND c.key=? AND c.position>? ORDER BY c.position LIMIT ?""",
-                        row -> Ids.version(row.bytes(1)), key.utf8(), position, DEPARTURES)
+                        row -> Ids.version(row.bytes(1)), key.utf8(), position, MAX_RENAMES_PER_KEY)
                 .stream().flatMap(version -> {
                     Keys keys = find(file, version).orElseThrow();
-                    return VersionTable.narrow(file, keys.present, version).stream()
+                    return VersionTable.findRow(file, keys.present, version).stream()
                             .map(row -> new Section.Renamed(version, keys.origin, keys.present, row.value().stamp()));
                 }).toList();
     }

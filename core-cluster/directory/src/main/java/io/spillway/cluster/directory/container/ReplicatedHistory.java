@@ -23,7 +23,7 @@ final class ReplicatedHistory {
     private static final int EVENT_BYTES = 96;
     /** This many rows cover the access keys behind a wave of changes, and take a few KiB. */
     private static final int MAX_ACTIVITY_ROWS = 64;
-    private static final int PAGE = 256;
+    private static final int PAGE_SIZE = 256;
     private static final HistoryNotes<Replica> REPLICA = new HistoryNotes<>("replica", Replica.class);
     private static final HistoryNotes<Purge> PURGE = new HistoryNotes<>("purge", Purge.class);
 
@@ -51,7 +51,7 @@ final class ReplicatedHistory {
             this.header = header;
             this.from = from;
             this.protection = ProtectionRow.load(file, header);
-            this.keep = header.level.isAtLeast(FormatLevel.V26) ? protection.historyAt(header.time) : 0;
+            this.keep = header.level.isAtLeast(FormatLevel.V26) ? protection.historyLengthAt(header.time) : 0;
         }
 
         /** Adds the events of the next change, and returns the bytes that they take. */
@@ -74,7 +74,7 @@ final class ReplicatedHistory {
         private boolean hasNext() {
             if (ahead.isEmpty()) {
                 cursor = cursor < 0 ? HistoryLog.lastUpToChange(file, from, protection.since()) : cursor;
-                ahead.addAll(HistoryLog.page(file, cursor, PAGE));
+                ahead.addAll(HistoryLog.page(file, cursor, PAGE_SIZE));
                 cursor = ahead.isEmpty() ? cursor : ahead.getLast().seq();
             }
             return !ahead.isEmpty();
@@ -86,7 +86,7 @@ final class ReplicatedHistory {
             }
             List<SectionHistory.Minute> activity = events.isEmpty()
                     ? List.of()
-                    : HistoryActivity.busiest(file, events.getFirst().time(), events.getLast().time(),
+                    : HistoryActivity.busiestMinutes(file, events.getFirst().time(), events.getLast().time(),
                             MAX_ACTIVITY_ROWS);
             return Optional.of(new SectionHistory(keep, complete, to == header.lastChange, HistoryLog.lastTime(file),
                     List.copyOf(events), activity, HistoryClock.faults(file), HistoryActivity.waves(file),
@@ -97,21 +97,21 @@ final class ReplicatedHistory {
 
     /** Lets the change that is recorded next carry a purge to the secondary. */
     static void notePurge(Transaction tx, long before) {
-        PURGE.put(tx, 0, new Purge(tx.stamp(), before));
+        PURGE.put(tx, 0, new Purge(tx.nextStamp(), before));
     }
 
     /**
      * Applies the history of a section, before its items.
      *
-     * @param lists whether the section belongs to a full listing, which omits changes
+     * @param isFullListing whether the section belongs to a full listing, which omits changes
      * @return whether replaced versions must be moved into the history
      */
-    static boolean take(Transaction tx, Section section, boolean lists) {
+    static boolean applySection(Transaction tx, Section section, boolean isFullListing) {
         if (!HistoryNotes.exist(tx)) {
             return false;
         }
         if (section.history().isEmpty()) {
-            if (ProtectionRow.of(tx).exists() && (lists || section.to() != section.from())) {
+            if (ProtectionRow.of(tx).exists() && (isFullListing || section.to() != section.from())) {
                 REPLICA.removeFrom(tx, 0);
                 ProtectionRow.of(tx).inheritedUntil(0).store(tx);
             }
@@ -119,23 +119,23 @@ final class ReplicatedHistory {
         }
         SectionHistory sent = section.history().get();
         ProtectionRow.of(tx).inherit(sent.keep()).store(tx);
-        HistoryClock.adopt(tx, sent.clockFaults());
-        if (lists || !sent.complete()
+        HistoryClock.applyReplicated(tx, sent.clockFaults());
+        if (isFullListing || !sent.complete()
                 || REPLICA.find(tx.file(), 0).filter(replica -> replica.position == section.from()).isEmpty()) {
-            ProtectionRow.of(tx).since(Math.max(tx.commitTime(), sent.latest())).store(tx);
+            ProtectionRow.of(tx).withStart(Math.max(tx.commitTime(), sent.latest())).store(tx);
         }
-        long seq = HistoryLog.last(tx.file());
+        long seq = HistoryLog.lastSequence(tx.file());
         for (SectionHistory.Event event : sent.events()) {
             new HistoryLog.Event(++seq, event.time(), event.key(), event.version(),
                     HistoryLog.Kind.values()[event.kind()], event.position(), event.before().orElse(null)).store(tx);
         }
-        HistoryActivity.adopt(tx, sent.activity(), sent.waves());
+        HistoryActivity.applyReplicated(tx, sent.activity(), sent.waves());
         REPLICA.put(tx, 0, new Replica(section.to(), sent.caughtUp()));
         return true;
     }
 
-    static void stopWriting(Transaction tx) {
-        if (HistoryNotes.exist(tx) && ProtectionRow.of(tx).historyAt(tx.passed()) > 0) {
+    static void demote(Transaction tx) {
+        if (HistoryNotes.exist(tx) && ProtectionRow.of(tx).historyLengthAt(tx.safeTime()) > 0) {
             REPLICA.put(tx, 0, new Replica(tx.header().lastChange, true));
         } else {
             ProtectionRow.restartHistory(tx);
@@ -144,7 +144,7 @@ final class ReplicatedHistory {
     }
 
     /** Forgets the events of divergent changes, whose positions will be given again. The history then starts again. */
-    static void goBack(Transaction tx, long position) {
+    static void rewind(Transaction tx, long position) {
         if (HistoryNotes.exist(tx) && position < tx.header().lastChange) {
             HistoryLog.removeAfter(tx, HistoryLog.lastUpToChange(tx.file(), position, 0));
             REPLICA.removeFrom(tx, 0);
@@ -153,13 +153,13 @@ final class ReplicatedHistory {
     }
 
     /** Continues the history if it has all changes that this site has. The site's own policy takes over in a day. */
-    static void startWriting(Transaction tx) {
+    static void promote(Transaction tx) {
         if (!REPLICA.find(tx.file(), 0).equals(Optional.of(new Replica(tx.header().lastChange, true)))) {
             ProtectionRow.restartHistory(tx);
         }
         if (HistoryNotes.exist(tx) && ProtectionRow.of(tx).exists()) {
             REPLICA.removeFrom(tx, 0);
-            ProtectionRow.of(tx).inheritedUntil(tx.after(History.SHORTENING)).store(tx);
+            ProtectionRow.of(tx).inheritedUntil(tx.timeAfter(History.SHORTENING_DELAY)).store(tx);
         }
         ProtectionRow.restartCopies(tx);
     }

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Item;
-import io.spillway.cluster.directory.container.VersionRow.Shelf;
+import io.spillway.cluster.directory.container.VersionRow.RowTable;
 /** Moves the versions that a secondary holds to the keys that they have at the primary, before a section's items are applied. */
 final class ReplicatedRenames {
     private ReplicatedRenames() {}
@@ -23,8 +23,8 @@ final class ReplicatedRenames {
         record Moved(VersionRow row, ObjectKey origin) {}
         // All versions leave their slots first, because they may have swapped keys.
         List<Moved> moved = new ArrayList<>();
-        for (Section.Renamed wanted : wanted(tx, section)) {
-            VersionTable.kept(tx.file(), wanted.origin(), wanted.version())
+        for (Section.Renamed wanted : renamesToApply(tx, section)) {
+            VersionTable.findRowAnywhere(tx.file(), wanted.origin(), wanted.version())
                     .filter(row -> !row.key().equals(wanted.key()) || row.value().stamp() != wanted.stamp())
                     .ifPresent(row -> {
                         row.delete(tx);
@@ -35,9 +35,9 @@ final class ReplicatedRenames {
         for (Moved each : moved) {
             VersionRow row = each.row;
             // A version that was set aside stays so until its item takes it back.
-            if (!(row.shelf() instanceof Shelf.Expired)) {
-                VersionTable.narrow(tx.file(), row.key(), row.publicId()).ifPresent(evict);
-                row = row.on(Shelf.FORMER);
+            if (!(row.table() instanceof RowTable.Expired)) {
+                VersionTable.findRow(tx.file(), row.key(), row.publicId()).ifPresent(evict);
+                row = row.inTable(RowTable.FORMER);
                 changed.accept(row.key());
             }
             Renames.insert(tx, row, each.origin);
@@ -45,9 +45,9 @@ final class ReplicatedRenames {
     }
 
     /** Lists the renames to apply, including the reversal of those that only this site made as a former primary. */
-    private static List<Section.Renamed> wanted(Transaction tx, Section section) {
+    private static List<Section.Renamed> renamesToApply(Transaction tx, Section section) {
         List<Section.Renamed> wanted = new ArrayList<>(section.renamed().orElse(List.of()));
-        boolean renamedHere = Renames.any(tx.file());
+        boolean renamedHere = Renames.hasRenames(tx.file());
         for (Item item : section.items()) {
             if (item instanceof Item.Version version) {
                 version.origin()

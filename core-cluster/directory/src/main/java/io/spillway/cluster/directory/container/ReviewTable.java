@@ -18,10 +18,10 @@ final class ReviewTable {
     }
 
     private static Review read(Row row) throws SQLException {
-        row.begin();
+        row.startChecksum();
         Review review = new Review(row.text(1), row.number(2), Instant.ofEpochMilli(row.number(3)),
                 Instant.ofEpochMilli(row.number(4)), Instant.ofEpochMilli(row.number(5)));
-        row.require("review", 6);
+        row.verifyChecksum("review", 6);
         return review;
     }
 
@@ -33,7 +33,7 @@ final class ReviewTable {
         return new Outcome.Done();
     }
 
-    static void forget(Database file) {
+    static void clear(Database file) {
         file.update("DELETE FROM review");
     }
 }

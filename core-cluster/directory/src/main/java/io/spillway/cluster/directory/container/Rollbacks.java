@@ -19,19 +19,19 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.directory.HistoryCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
-import io.spillway.cluster.directory.container.VersionRow.Shelf;
+import io.spillway.cluster.directory.container.VersionRow.RowTable;
 import io.spillway.cluster.directory.sqlite.Database;
-import io.spillway.cluster.directory.sqlite.RuleBrokenException;
+import io.spillway.cluster.directory.sqlite.ConstraintViolationException;
 
 /** Returns keys to what they were, by moving rows between the tables of versions. No bytes move. */
 final class Rollbacks {
     /** A rollback can be undone for this long, even if the history is shorter or off. */
-    private static final long UNDO = Expiry.KEPT.toMillis();
+    private static final long UNDO_WINDOW_MILLIS = Expiry.UNDELETE_PERIOD.toMillis();
     /** A restored version that a rule had expired is exempt from rules for this long, as after an undelete. */
-    private static final Duration EXEMPT = Duration.ofDays(30);
+    private static final Duration EXEMPTION_PERIOD = Duration.ofDays(30);
 
     /** This exceeds the number of rollbacks that can run at once. */
-    private static final int COUNTED_JOBS = 32;
+    private static final int MAX_COUNTED_JOBS = 32;
     /** Each job's change counts, keyed by the position at which it was planned. */
     private static final HistoryNotes<Counted> COUNTS = new HistoryNotes<>("rollback", Counted.class);
 
@@ -52,35 +52,35 @@ final class Rollbacks {
             String job = command.job().get();
             long position = command.position();
             COUNTS.put(tx, position, new Counted(job, changedBy(tx.file(), job, position).plus(steps)));
-            COUNTS.trim(tx, Long.MAX_VALUE, COUNTED_JOBS);
+            COUNTS.trim(tx, Long.MAX_VALUE, MAX_COUNTED_JOBS);
         }
     }
 
     static Outcome apply(Transaction by, HistoryCommand.RollBack command) {
-        Transaction tx = by.by(HistoryLog.ROLLBACK);
+        Transaction tx = by.withOrigin(HistoryLog.ROLLBACK);
         long moment = command.moment().toEpochMilli();
         ProtectionRow protection = ProtectionRow.of(tx);
-        boolean logged = protection.keepAt(tx.passed()) > 0 && moment >= protection.since();
+        boolean logged = protection.retentionAt(tx.safeTime()) > 0 && moment >= protection.since();
         if (!logged && tx.header().versioning == Versioning.OFF) {
             return new Outcome.Refused(new Refusal.ConditionFailed());
         }
         if (!protection.exists()) {
-            protection.since(0).store(tx);
+            protection.withStart(0).store(tx);
         }
         List<Step> steps = new ArrayList<>();
         for (HistoryCommand.RollBack.Key key : command.keys()) {
             KeyAsOf state = KeyAsOf.of(tx.file(), key.key(), moment, logged);
-            state.action(row -> row.value().lock().holds(tx))
+            state.action(row -> row.value().lock().isInForce(tx))
                     .map(action -> logged || !HistoryNotes.exist(tx)
                             ? action
-                            : VersionGaps.guard(tx, state, action, moment))
+                            : VersionGaps.guardRemoval(tx, state, action, moment))
                     .map(action -> state.position() > command.position() ? Action.SKIPPED : action)
                     .ifPresent(action -> {
                         if (action != Action.SKIPPED && action != Action.GONE) {
                             List<Step> renamed = logged ? renameBack(tx, state, moment) : List.of();
                             steps.addAll(renamed);
                             rollBack(tx, renamed.isEmpty() ? state : KeyAsOf.of(tx.file(), key.key(), moment, true),
-                                    key.marker(), UNDO);
+                                    key.marker(), UNDO_WINDOW_MILLIS);
                         }
                         steps.add(state.step(action));
                     });
@@ -91,69 +91,69 @@ final class Rollbacks {
 
     static void rollBack(Transaction tx, KeyAsOf state, VersionId marker, long keep) {
         for (VersionRow row : state.extra()) {
-            if (!row.value().lock().holds(tx)) {
+            if (!row.value().lock().isInForce(tx)) {
                 HistoryBatches.setAside(tx, row, keep);
                 // The second site follows a renamed version to its other key by this origin.
-                (Renames.find(tx.file(), row.version()).isPresent() ? renaming(tx) : tx).record(Change.Kind.DELETE,
+                (Renames.find(tx.file(), row.version()).isPresent() ? withRenameOrigin(tx) : tx).recordChange(Change.Kind.DELETE,
                         row);
             }
         }
-        state.missing().forEach(row -> bringBack(tx, state.key(), row, keep));
-        StreamCommands.settle(tx, state.key());
-        Optional<VersionRow> current = VersionTable.narrow(tx.file(), state.key(), null);
+        state.missing().forEach(row -> restoreVersion(tx, state.key(), row, keep));
+        ReplicationCommands.resolveCurrent(tx, state.key());
+        Optional<VersionRow> current = VersionTable.findRow(tx.file(), state.key(), null);
         if (state.object().isEmpty() && current.isPresent()) {
-            FormerTable.move(tx, current.get());
-            tx.record(Change.Kind.MARKER, FormerTable.mark(tx, state.key(), marker), current);
+            NoncurrentTable.toggleCurrent(tx, current.get());
+            tx.recordChange(Change.Kind.MARKER, NoncurrentTable.addDeleteMarker(tx, state.key(), marker), current);
         } else if (current.isPresent()
                 && !current.map(VersionRow::version).equals(state.current().map(VersionRow::version))) {
             // Mark the version as touched, so that policies evaluate it again.
             current.get().touched(tx).update(tx);
         }
         state.edit().ifPresent(before -> {
-            VersionRow row = VersionTable.narrow(tx.file(), state.key(), state.object().orElseThrow().version())
+            VersionRow row = VersionTable.findRow(tx.file(), state.key(), state.object().orElseThrow().version())
                     .orElseThrow();
             VersionTable.restore(tx, row, before);
-            tx.record(Change.Kind.ATTRIBUTES, row);
+            tx.recordChange(Change.Kind.ATTRIBUTES, row);
         });
     }
 
-    private static Transaction renaming(Transaction tx) {
-        return tx.by(new Origin(HistoryLog.ROLLBACK.by(), Origin.Way.COPY));
+    private static Transaction withRenameOrigin(Transaction tx) {
+        return tx.withOrigin(new Origin(HistoryLog.ROLLBACK.by(), Origin.Way.COPY));
     }
 
-    private static void bringBack(Transaction tx, ObjectKey key, VersionRow row, long keep) {
+    private static void restoreVersion(Transaction tx, ObjectKey key, VersionRow row, long keep) {
         if (!row.value().named()) {
-            VersionTable.narrow(tx.file(), key, VersionId.NULL).ifPresent(other -> {
-                if (other.value().lock().holds(tx)) {
-                    throw new RuleBrokenException("a locked version holds the place of the null version", null);
+            VersionTable.findRow(tx.file(), key, VersionId.NULL).ifPresent(other -> {
+                if (other.value().lock().isInForce(tx)) {
+                    throw new ConstraintViolationException("a locked version holds the place of the null version", null);
                 }
                 HistoryBatches.setAside(tx, other, keep);
-                tx.record(Change.Kind.DELETE, other);
+                tx.recordChange(Change.Kind.DELETE, other);
             });
         }
         VersionRow back = row.touched(tx);
-        if (row.shelf() instanceof Shelf.Expired(long batch, var _)) {
-            back = ExpiryBrake.isOfRule(tx.file(), batch) ? row.staying(tx, tx.date().plus(EXEMPT)) : back;
-            ExpiredTable.takeOut(tx, row);
+        if (row.table() instanceof RowTable.Expired(long batch, var _)) {
+            back = ExpiryBrake.isOfRule(tx.file(), batch) ? row.withExemption(tx, tx.date().plus(EXEMPTION_PERIOD)) : back;
+            ExpiredTable.removeRestoredRow(tx, row);
             IntentTable.latest(tx.file(), row.version())
                     .filter(intent -> intent.state() instanceof TransitionState.Committed
-                            && intent.cause().names(Cause.ByRequest.HISTORY))
+                            && intent.cause().isRequest(Cause.ByRequest.HISTORY))
                     .ifPresent(release -> IntentTable.store(tx,
-                            IntentCommands.at(release, new TransitionState.Recalled())));
+                            IntentCommands.withState(release, new TransitionState.Recalled())));
         } else {
             row.delete(tx);
-            renaming(tx).record(Change.Kind.DELETE, row);
-            StreamCommands.settle(tx, row.key());
+            withRenameOrigin(tx).recordChange(Change.Kind.DELETE, row);
+            ReplicationCommands.resolveCurrent(tx, row.key());
         }
-        back = back.on(Shelf.FORMER);
+        back = back.inTable(RowTable.FORMER);
         if (row.key().equals(key)) {
             back.insert(tx);
         } else {
-            back = back.renamed(tx, key, tx.stamp());
+            back = back.renamed(tx, key, tx.nextStamp());
             Renames.insert(tx, back,
                     Renames.find(tx.file(), row.version()).map(Renames.Keys::origin).orElse(row.key()));
         }
-        tx.record(back.isMarker() ? Change.Kind.MARKER : Change.Kind.PUT, back);
+        tx.recordChange(back.isMarker() ? Change.Kind.MARKER : Change.Kind.PUT, back);
     }
 
     /**
@@ -163,11 +163,11 @@ final class Rollbacks {
     private static List<Step> renameBack(Transaction tx, KeyAsOf state, long moment) {
         List<Step> steps = new ArrayList<>();
         for (VersionRow row : state.extra()) {
-            if (!row.value().lock().holds(tx) && Renames.find(tx.file(), row.version()).isPresent()) {
+            if (!row.value().lock().isInForce(tx) && Renames.find(tx.file(), row.version()).isPresent()) {
                 HistoryLog.keyAt(tx.file(), row, moment).map(key -> KeyAsOf.of(tx.file(), key, moment, true))
                         .filter(former -> former.extra().isEmpty() && !former.gone() && former.object().isPresent())
                         .ifPresent(former -> {
-                            rollBack(tx, former, VersionId.NULL, UNDO);
+                            rollBack(tx, former, VersionId.NULL, UNDO_WINDOW_MILLIS);
                             steps.add(former.step(Action.RESTORE));
                         });
             }

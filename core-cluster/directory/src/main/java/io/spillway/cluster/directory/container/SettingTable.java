@@ -19,9 +19,9 @@ final class SettingTable {
         Map<String, String> documents = new TreeMap<>();
         if (ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24)) {
             file.all("SELECT kind, document, crc FROM setting", row -> {
-                row.begin();
+                row.startChecksum();
                 Map.Entry<String, String> setting = Map.entry(row.text(1), row.text(2));
-                row.require("setting", 3);
+                row.verifyChecksum("setting", 3);
                 return setting;
             }).forEach(setting -> documents.put(setting.getKey(), setting.getValue()));
         }

@@ -18,7 +18,7 @@ import io.spillway.cluster.directory.sqlite.Database;
  * data by its checksums, and excludes locations and read times.
  */
 final class SlotDigest {
-    private static final int PAGE = 500;
+    private static final int PAGE_SIZE = 500;
 
     private final MessageDigest sha256;
     private long slots;
@@ -38,38 +38,38 @@ final class SlotDigest {
         rows.forEach(row -> digest.add(file, row));
         return digest.check(file,
                 new Stretch(after,
-                        rows.size() < limit ? Optional.empty() : Optional.of(Sections.mark(rows.getLast()))));
+                        rows.size() < limit ? Optional.empty() : Optional.of(SectionBuilder.mark(rows.getLast()))));
     }
 
     /** Digests all slots in a key range. */
     static Check of(Database file, Stretch stretch) {
         SlotDigest digest = new SlotDigest();
         Optional<Mark> after = stretch.after();
-        List<VersionRow> page = slots(file, after, PAGE);
+        List<VersionRow> page = slots(file, after, PAGE_SIZE);
         boolean inside = true;
         while (inside && !page.isEmpty()) {
             for (VersionRow row : page) {
-                inside = inside && stretch.last().filter(last -> StreamCommands.isBehind(row, last)).isEmpty();
+                inside = inside && stretch.last().filter(last -> ReplicationCommands.isAfter(row, last)).isEmpty();
                 if (inside) {
                     digest.add(file, row);
                 }
             }
-            after = Optional.of(Sections.mark(page.getLast()));
-            page = slots(file, after, PAGE);
+            after = Optional.of(SectionBuilder.mark(page.getLast()));
+            page = slots(file, after, PAGE_SIZE);
         }
         return digest.check(file, stretch);
     }
 
     private static List<VersionRow> slots(Database file, Optional<Mark> after, int limit) {
         return after.isEmpty()
-                ? Listings.slots(file, new byte[0], KeyRange.BEHIND_ALL, limit)
-                : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.BEHIND_ALL, limit);
+                ? Listings.slots(file, new byte[0], KeyRange.AFTER_ALL_KEYS, limit)
+                : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.AFTER_ALL_KEYS, limit);
     }
 
     private Check check(Database file, Stretch stretch) {
         Header header = Header.load(file);
         return new Check(header.lastChange, stretch, slots, bytes, remote, Ids.hex(sha256.digest()),
-                stretch.after().isEmpty() ? Optional.of(Sections.settings(file, header)) : Optional.empty(),
+                stretch.after().isEmpty() ? Optional.of(SectionBuilder.settings(file, header)) : Optional.empty(),
                 Optional.of(exemptions), Optional.of(reads));
     }
 
@@ -77,22 +77,22 @@ final class SlotDigest {
     private static int checksumAttributes(Database file, VersionRow version) {
         int stored = version.value().attributes();
         return stored == 0 ? 0 : file.one("SELECT value FROM attributes WHERE version=?", row -> {
-            row.begin();
+            row.startChecksum();
             byte[] value = row.bytes(1);
-            row.requireSum("attributes", stored);
+            row.verifyExpectedChecksum("attributes", stored);
             return value;
-        }, version.raw()).map(value -> file.checksumOf(ExtrasCodec.canonical(value))).orElse(0);
+        }, version.rawId()).map(value -> file.checksumOf(ExtrasCodec.canonical(value))).orElse(0);
     }
 
     private void add(Database file, VersionRow row) {
         VersionRow.Value value = row.value();
         slots++;
-        exemptions = 31 * exemptions + Objects.requireNonNullElse(row.stays(), 0L);
+        exemptions = 31 * exemptions + Objects.requireNonNullElse(row.exemptUntil(), 0L);
         reads = 31 * reads + Objects.requireNonNullElse(row.lastRead(), 0L);
         bytes += row.size();
         remote += value.placement() == VersionRow.Placement.REMOTE ? 1 : 0;
-        add(row.utf8());
-        add(row.raw());
+        add(row.keyBytes());
+        add(row.rawId());
         add(ByteBuffer.allocate(5 * Long.BYTES + 2 * Integer.BYTES + 2).putLong(row.size()).putLong(row.created())
                 .putLong(value.stamp()).putLong(value.modifiedMillis())
                 .putLong(value.lock().terms().retention().map(retention -> retention.until().toEpochMilli()).orElse(0L))

@@ -14,9 +14,9 @@ final class TagTable {
 
     static Tags load(Database file) {
         List<Map.Entry<String, String>> rows = file.all("SELECT key, value, crc FROM tag", row -> {
-            row.begin();
+            row.startChecksum();
             Map.Entry<String, String> tag = Map.entry(row.text(1), row.text(2));
-            row.require("tag", 3);
+            row.verifyChecksum("tag", 3);
             return tag;
         });
         Map<String, String> pairs = new HashMap<>();

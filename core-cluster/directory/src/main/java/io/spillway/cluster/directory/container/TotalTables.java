@@ -64,7 +64,7 @@ final class TotalTables {
     }
 
     /** @param sign 1 to add the pack, or -1 to subtract it */
-    static void add(Database file, PackTable.Stored pack, int sign) {
+    static void add(Database file, PackTable.PackRow pack, int sign) {
         Packs sums = Packs.of(pack.object(), pack.versions(), pack.filled() - pack.live().bytes());
         file.update("""
                 INSERT INTO pack_total SELECT ?1, ?2, ?3, ?4
@@ -77,8 +77,8 @@ final class TotalTables {
     static Outcome fill(Transaction tx) {
         Database file = tx.file();
         position(file).ifPresent(after -> {
-            List<Cohort> cohorts = Cohorts.behind(file, after, PAGE);
-            List<PackTable.Stored> packs = PackTable.behind(file, after, PAGE);
+            List<Cohort> cohorts = Cohorts.listAfter(file, after, PAGE);
+            List<PackTable.PackRow> packs = PackTable.listAfter(file, after, PAGE);
             long end = Math.min(cohorts.size() < PAGE ? Long.MAX_VALUE : cohorts.getLast().number(),
                     packs.size() < PAGE ? Long.MAX_VALUE : packs.getLast().id());
             if (end == Long.MAX_VALUE) {

@@ -17,16 +17,16 @@ import io.spillway.cluster.directory.sqlite.Database;
  * The context in which one operation is applied to a file.
  *
  * @param now the log time in milliseconds, which never decreases
- * @param passed the time that has certainly passed, by which locks and grace periods end; it is at most {@code now},
+ * @param safeTime the time that has certainly passed, by which locks and grace periods end; it is at most {@code now},
  *     and setting a clock does not advance it
  * @param clock the proposer's clock, with which new dates are compared
  * @param origin the requester
  * @param imported the date that an imported version or marker had in another system
  */
-record Transaction(Database file, Header header, long now, long passed, long clock, Origin origin,
+record Transaction(Database file, Header header, long now, long safeTime, long clock, Origin origin,
         Optional<Instant> imported) {
-    Transaction(Database file, Header header, long now, long passed, long clock, Origin origin) {
-        this(file, header, now, passed, clock, origin, Optional.empty());
+    Transaction(Database file, Header header, long now, long safeTime, long clock, Origin origin) {
+        this(file, header, now, safeTime, clock, origin, Optional.empty());
     }
 
     /** Creates a context for internal work that does not depend on lock expiry. */
@@ -34,17 +34,17 @@ record Transaction(Database file, Header header, long now, long passed, long clo
         this(file, header, now, now, now, Origin.APPLIANCE);
     }
 
-    Transaction by(Origin other) {
-        return new Transaction(file, header, now, passed, clock, other, imported);
+    Transaction withOrigin(Origin other) {
+        return new Transaction(file, header, now, safeTime, clock, other, imported);
     }
 
     /** Returns this context with a trusted clock time, which must not be ahead of the file's time. */
-    Transaction at(long trusted) {
+    Transaction withTrustedTime(long trusted) {
         return new Transaction(file, header, now, trusted, trusted, origin, imported);
     }
 
     Transaction importing(Instant modified) {
-        return new Transaction(file, header, now, passed, clock, origin, Optional.of(modified));
+        return new Transaction(file, header, now, safeTime, clock, origin, Optional.of(modified));
     }
 
     /**
@@ -55,7 +55,7 @@ record Transaction(Database file, Header header, long now, long passed, long clo
         if (!header.level.isAtLeast(FormatLevel.V26)) {
             return command.get();
         }
-        var holdings = new HeldTable.Pending();
+        var holdings = new ReverseDirectoryTable.Pending();
         header.pendingHoldings = holdings;
         try {
             return file.inBatch(() -> {
@@ -77,30 +77,30 @@ record Transaction(Database file, Header header, long now, long passed, long clo
      * fault. It is never before the time that has certainly passed, so a slow clock cannot age new objects.
      */
     Instant date() {
-        long date = Math.min(now, Math.max(clock, passed));
+        long date = Math.min(now, Math.max(clock, safeTime));
         return Instant.ofEpochMilli(imported.isEmpty() ? date : Math.clamp(imported.get().toEpochMilli(), 0, date));
     }
 
     /** The time of this operation in the history, whatever date its object has. */
     long commitTime() {
         return header.level.isAtLeast(FormatLevel.V26)
-                ? Operation.commitTime(now, passed, clock)
+                ? Operation.commitTime(now, safeTime, clock)
                 : date().toEpochMilli();
     }
 
     /** Returns how far the time that has certainly passed is behind log time. */
     long lag() {
-        return now - passed;
+        return now - safeTime;
     }
 
     /** Returns when a grace period that starts now ends. It saturates, so an unlimited period is allowed. */
-    long after(Duration grace) {
+    long timeAfter(Duration grace) {
         long due = now + grace.toMillis();
         return due < now ? Long.MAX_VALUE : due;
     }
 
     /** The stamp of what is written now: the number of the change that is recorded next. */
-    long stamp() {
+    long nextStamp() {
         return header.lastChange + 1;
     }
 
@@ -114,8 +114,8 @@ record Transaction(Database file, Header header, long now, long passed, long clo
     }
 
     /** Logs a change of a version, and returns its position. */
-    long record(Change.Kind kind, VersionRow version) {
-        return record(kind, version, Optional.empty());
+    long recordChange(Change.Kind kind, VersionRow version) {
+        return recordChange(kind, version, Optional.empty());
     }
 
     /**
@@ -123,8 +123,8 @@ record Transaction(Database file, Header header, long now, long passed, long clo
      *
      * @param former the previous current version
      */
-    long record(Change.Kind kind, VersionRow version, Optional<VersionRow> former) {
-        HistoryLog.changed(this, kind, version, former.isPresent());
+    long recordChange(Change.Kind kind, VersionRow version, Optional<VersionRow> former) {
+        HistoryLog.logChange(this, kind, version, former.isPresent());
         header.lastChange++;
         if (header.followers > 0) {
             ChangeTable.append(this, kind, version, former);

@@ -25,7 +25,7 @@ final class UnprotectedTable {
               standing INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
             CREATE INDEX unprotected_time ON unprotected (standing, time)""");
     /** One command queues this many keys in some tens of milliseconds. */
-    private static final int SEEDED_AT_ONCE = 500;
+    private static final int SEED_BATCH_SIZE = 500;
     private static final RowWrite DELETE = RowWrite.delete("unprotected", "version");
 
     private UnprotectedTable() {}
@@ -33,10 +33,10 @@ final class UnprotectedTable {
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
     record Entry(byte[] version, byte[] key, long size, long time) {
         static Entry read(Row row) throws SQLException {
-            row.begin();
+            row.startChecksum();
             var entry = new Entry(row.bytes(1), row.bytes(2), row.number(3), row.number(4));
             row.number(5);
-            row.require("unprotected", 6);
+            row.verifyChecksum("unprotected", 6);
             return entry;
         }
 
@@ -49,7 +49,7 @@ final class UnprotectedTable {
         }
 
         Optional<VersionRow> row(Database file) {
-            return VersionTable.kept(file, Ids.key(key), Ids.version(version));
+            return VersionTable.findRowAnywhere(file, Ids.key(key), Ids.version(version));
         }
     }
 
@@ -63,7 +63,7 @@ final class UnprotectedTable {
     /** Queues a version regardless of its row's placement, as when it has just lost its remote location. */
     static void addLocal(Transaction tx, VersionRow row, long time) {
         if (ProtectionRow.of(tx).target() != null && tx.header().state == Header.State.OPEN && row.size() > 0) {
-            new Entry(row.raw(), row.utf8(), row.size(), time).store(tx, "INSERT OR IGNORE", Standing.WAITING);
+            new Entry(row.rawId(), row.keyBytes(), row.size(), time).store(tx, "INSERT OR IGNORE", Standing.WAITING);
         }
     }
 
@@ -73,13 +73,13 @@ final class UnprotectedTable {
         }
     }
 
-    static void redate(Transaction tx, ClockFault fault) {
-        List<Entry> page = page(tx.file(), Standing.WAITING, fault.wrongFrom(), new byte[0], SEEDED_AT_ONCE);
+    static void correctTimes(Transaction tx, ClockFault fault) {
+        List<Entry> page = page(tx.file(), Standing.WAITING, fault.wrongFrom(), new byte[0], SEED_BATCH_SIZE);
         while (!page.isEmpty()) {
             // No entry moves forward in time, so none is visited twice.
             page.forEach(entry -> new Entry(entry.version, entry.key, entry.size,
                     Math.min(entry.time, fault.correct(entry.time))).store(tx, "REPLACE", Standing.WAITING));
-            page = page(tx.file(), Standing.WAITING, page.getLast().time, page.getLast().version, SEEDED_AT_ONCE);
+            page = page(tx.file(), Standing.WAITING, page.getLast().time, page.getLast().version, SEED_BATCH_SIZE);
         }
     }
 
@@ -96,14 +96,14 @@ final class UnprotectedTable {
         byte[] from = protection.seed();
         if (from != null) {
             List<byte[]> keys = KeyAsOf.keys(tx.file(), List.of("version", "former", "expired"), from,
-                    KeyRange.BEHIND_ALL,
-                    SEEDED_AT_ONCE);
-            byte[] end = keys.size() < SEEDED_AT_ONCE ? KeyRange.BEHIND_ALL : Ids.next(keys.getLast());
-            Stream.of(VersionTable.narrow(tx.file(), from, end, Integer.MAX_VALUE),
-                    FormerTable.range(tx.file(), from, end, Integer.MAX_VALUE),
+                    KeyRange.AFTER_ALL_KEYS,
+                    SEED_BATCH_SIZE);
+            byte[] end = keys.size() < SEED_BATCH_SIZE ? KeyRange.AFTER_ALL_KEYS : Ids.successor(keys.getLast());
+            Stream.of(VersionTable.listRows(tx.file(), from, end, Integer.MAX_VALUE),
+                    NoncurrentTable.range(tx.file(), from, end, Integer.MAX_VALUE),
                     ExpiredTable.range(tx.file(), from, end))
                     .flatMap(List::stream).forEach(row -> add(tx, row, 0));
-            protection.seeded(keys.size() < SEEDED_AT_ONCE ? null : end).store(tx);
+            protection.withSeedPosition(keys.size() < SEED_BATCH_SIZE ? null : end).store(tx);
         }
         return new Outcome.Done();
     }
@@ -121,15 +121,15 @@ final class UnprotectedTable {
 
     static Outcome dropCopies(Transaction tx, HistoryCommand.DropCopies command) {
         for (Generation version : command.versions()) {
-            IntentCommands.generation(tx, version)
+            IntentCommands.findGeneration(tx, version)
                     .filter(row -> row.value().placement() == Placement.BOTH
                             && !IntentTable.hasOpen(tx.file(), row.version()))
-                    .ifPresent(row -> Relocation.dropCopy(tx, row, command.graces()));
+                    .ifPresent(row -> Relocation.dropProtectionCopy(tx, row, command.graces()));
         }
         return new Outcome.Done();
     }
 
-    static Optional<Long> oldest(Database file) {
+    static Optional<Long> oldestWaitingTime(Database file) {
         return file.one("SELECT time FROM unprotected WHERE standing=0 ORDER BY time LIMIT 1", row -> row.number(1));
     }
 

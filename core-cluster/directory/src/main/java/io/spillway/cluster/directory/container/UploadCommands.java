@@ -36,7 +36,7 @@ import io.spillway.cluster.directory.container.UploadTable.Part;
 /** Multipart uploads. A part is a write of its own; completion hands its metachunks over to the new version. */
 final class UploadCommands {
     /** For this long, a retried completion can be distinguished from one of an unknown upload. */
-    private static final Duration COMPLETED_KEPT = Duration.ofHours(24);
+    private static final Duration COMPLETED_RETENTION = Duration.ofHours(24);
 
     private UploadCommands() {}
 
@@ -51,7 +51,7 @@ final class UploadCommands {
     }
 
     static Outcome commitPart(Transaction tx, CommitPart command) {
-        Optional<UploadEntry> upload = open(tx, command.upload());
+        Optional<UploadEntry> upload = findOpen(tx, command.upload());
         if (upload.isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchUpload());
         }
@@ -64,7 +64,7 @@ final class UploadCommands {
             MetachunkTable.insert(tx, write, write, metachunk);
         }
         MetachunkTable.Extent extent = MetachunkTable.extent(tx.file(), write);
-        if (!extent.isWhole(Envelope.storedPartSize(upload.get().head().attributes(), command.size()))) {
+        if (!extent.isComplete(Envelope.storedPartSize(upload.get().head().attributes(), command.size()))) {
             return new Outcome.Refused(new Refusal.WriteMismatch("the metachunks hold " + extent.bytes()
                     + " bytes of a part of " + command.size()));
         }
@@ -84,7 +84,7 @@ final class UploadCommands {
         }
         UploadHead head = known.get().head();
         if (known.get().completed().isPresent()) {
-            return repeated(tx, head.key(), known.get().completed().get());
+            return repeatedCompletion(tx, head.key(), known.get().completed().get());
         }
         Optional<VersionRow> current = ObjectCommands.current(tx, head.key());
         Map<Integer, Part> parts = new HashMap<>();
@@ -93,15 +93,15 @@ final class UploadCommands {
         for (int number : command.numbers()) {
             Part part = parts.remove(number);
             if (part == null || (!chosen.isEmpty() && chosen.getLast().number() >= number)) {
-                return changed("part " + number + " is not there, or named out of order");
+                return refusePartsChanged("part " + number + " is not there, or named out of order");
             }
             chosen.add(part);
         }
         if (!etag(chosen).equals(command.etag())) {
-            return changed("a part was uploaded again");
+            return refusePartsChanged("a part was uploaded again");
         }
-        if (!ObjectCommands.holds(head.condition(), current) || !ObjectCommands.holds(command.condition(), current)) {
-            return new Outcome.Refused(ObjectCommands.unmet(current));
+        if (!ObjectCommands.isConditionMet(head.condition(), current) || !ObjectCommands.isConditionMet(command.condition(), current)) {
+            return new Outcome.Refused(ObjectCommands.conditionRefusal(current));
         }
         parts.values().stream().sorted().forEach(unused -> MetachunkTable.dropAll(tx, unused.write()));
         assemble(tx, command, known.get(), chosen, current);
@@ -109,14 +109,14 @@ final class UploadCommands {
     }
 
     /** Returns the outcome of a retried completion. The upload's version may no longer be current. */
-    private static Outcome repeated(Transaction tx, ObjectKey key, VersionId completed) {
-        return VersionTable.narrow(tx.file(), key, completed)
+    private static Outcome repeatedCompletion(Transaction tx, ObjectKey key, VersionId completed) {
+        return VersionTable.findRow(tx.file(), key, completed)
                 .<Outcome>map(found -> new Outcome.Written(completed, found.modified(),
                         tx.header().versioning == Versioning.OFF ? Optional.empty() : Optional.of(found.publicId())))
                 .orElse(new Outcome.Refused(new Refusal.NoSuchUpload()));
     }
 
-    private static Outcome changed(String reason) {
+    private static Outcome refusePartsChanged(String reason) {
         return new Outcome.Refused(new Refusal.PartsChanged(reason));
     }
 
@@ -126,13 +126,13 @@ final class UploadCommands {
         int index = 0;
         long offset = 0;
         for (Part part : chosen) {
-            MetachunkTable.move(tx, part.write(), version, index, offset);
+            MetachunkTable.reassign(tx, part.write(), version, index, offset);
             index += part.metachunks();
             offset += Envelope.storedPartSize(upload.head().attributes(), part.size());
         }
         UploadHead head = upload.head();
         // Read here and not by the proposer: a part that is uploaded again keeps its ETag and changes its nonce.
-        ObjectAttributes sealed = Envelope.replace(Initiator.without(head.attributes()), Envelope.of(head.attributes())
+        ObjectAttributes sealed = Envelope.replace(Initiator.removeFrom(head.attributes()), Envelope.of(head.attributes())
                 .map(envelope -> envelope.withNonces(chosen.stream().map(Part::nonce).collect(Collectors.joining()))));
         ObjectAttributes attributes = command.checksums().isEmpty() || !tx.header().level.isAtLeast(FormatLevel.V24)
                 ? sealed
@@ -144,7 +144,7 @@ final class UploadCommands {
         ObjectCommands.putCurrent(tx, version, object, MetachunkTable.blocks(tx.file(), version), former,
                 command.graces());
         UploadTable.deleteParts(tx, command.upload());
-        UploadTable.completed(tx, upload, version);
+        UploadTable.markCompleted(tx, upload, version);
         tx.header().openUploads--;
     }
 
@@ -156,12 +156,12 @@ final class UploadCommands {
     }
 
     static Outcome abort(Transaction tx, AbortUpload command) {
-        Optional<UploadEntry> upload = open(tx, command.upload());
+        Optional<UploadEntry> upload = findOpen(tx, command.upload());
         if (upload.isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchUpload());
         }
         if (command.untouchedSince().filter(since -> !lastTouched(tx, upload.get()).isBefore(since)).isPresent()) {
-            return changed("somebody goes on with the upload");
+            return refusePartsChanged("somebody goes on with the upload");
         }
         discard(tx, command.upload());
         return new Outcome.Done();
@@ -175,27 +175,27 @@ final class UploadCommands {
     /** Removes an open upload; the chunks of its parts become garbage. */
     static void discard(Transaction tx, UploadId upload) {
         UploadTable.parts(tx.file(), upload).forEach(part -> MetachunkTable.dropAll(tx, part.write()));
-        forget(tx, upload);
+        deleteRows(tx, upload);
     }
 
     /** Removes an upload without recording garbage, because it may have been completed after this backup. */
-    static void discardUnheard(Transaction tx, UploadId upload) {
-        UploadTable.parts(tx.file(), upload).forEach(part -> WriteTable.giveUpUnheard(tx, part.write()));
-        forget(tx, upload);
+    static void discardKeepingChunks(Transaction tx, UploadId upload) {
+        UploadTable.parts(tx.file(), upload).forEach(part -> WriteTable.abortKeepingChunks(tx, part.write()));
+        deleteRows(tx, upload);
     }
 
-    private static void forget(Transaction tx, UploadId upload) {
+    private static void deleteRows(Transaction tx, UploadId upload) {
         UploadTable.deleteParts(tx, upload);
         UploadTable.delete(tx, upload);
         tx.header().openUploads--;
     }
 
-    private static Optional<UploadEntry> open(Transaction tx, UploadId upload) {
+    private static Optional<UploadEntry> findOpen(Transaction tx, UploadId upload) {
         return UploadTable.find(tx.file(), upload).filter(entry -> entry.completed().isEmpty());
     }
 
-    static void forgetOld(Transaction tx) {
+    static void pruneCompleted(Transaction tx) {
         tx.file().update("DELETE FROM upload WHERE completed IS NOT NULL AND completed_at<?",
-                tx.now() - COMPLETED_KEPT.toMillis());
+                tx.now() - COMPLETED_RETENTION.toMillis());
     }
 }

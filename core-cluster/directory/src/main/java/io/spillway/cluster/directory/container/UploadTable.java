@@ -18,7 +18,7 @@ import io.spillway.cluster.directory.sqlite.Row;
 /** Rows of multipart uploads and their parts. */
 final class UploadTable {
     static final String COLUMNS = "id, key, begun, head, completed, completed_at, crc FROM upload";
-    private static final String PART = """
+    private static final String SELECT_PART = """
             SELECT upload, number, write, size, etag, modified, metachunks, checksums, crc FROM part
             """;
 
@@ -28,14 +28,14 @@ final class UploadTable {
     private UploadTable() {}
 
     static UploadEntry read(Row row) throws SQLException {
-        row.begin();
+        row.startChecksum();
         byte[] id = row.bytes(1);
         row.bytes(2);
         long begun = row.number(3);
         byte[] head = row.bytes(4);
         Optional<byte[]> completed = Optional.ofNullable(row.bytesOrNull(5));
         row.numberOrNull(6);
-        row.require("upload", 7);
+        row.verifyChecksum("upload", 7);
         return new UploadEntry(new UploadId(Ids.hex(id)), Cbor.decode(head, UploadHead.class),
                 Instant.ofEpochMilli(begun), completed.map(Ids::version));
     }
@@ -44,7 +44,7 @@ final class UploadTable {
         return file.one("SELECT " + COLUMNS + " WHERE id=?", UploadTable::read, Ids.raw(upload));
     }
 
-    static List<UploadId> open(Database file) {
+    static List<UploadId> listOpen(Database file) {
         return file.all("SELECT id FROM upload WHERE completed IS NULL ORDER BY key, id",
                 row -> new UploadId(Ids.hex(row.bytes(1))));
     }
@@ -55,7 +55,7 @@ final class UploadTable {
                 Cbor.encode(head), null, null);
     }
 
-    static void completed(Transaction tx, UploadEntry upload, byte[] version) {
+    static void markCompleted(Transaction tx, UploadEntry upload, byte[] version) {
         tx.file().updateChecked("INSERT OR REPLACE INTO upload VALUES (?,?,?,?,?,?,?)", Ids.raw(upload.id()),
                 upload.head().key().utf8(), upload.begun().toEpochMilli(), Cbor.encode(upload.head()), version,
                 tx.now());
@@ -80,7 +80,7 @@ final class UploadTable {
     }
 
     private static Part readPart(Row row) throws SQLException {
-        row.begin();
+        row.startChecksum();
         row.bytes(1);
         int number = row.integer(2);
         byte[] write = row.bytes(3);
@@ -89,13 +89,13 @@ final class UploadTable {
         long modified = row.number(6);
         int metachunks = row.integer(7);
         byte[] checksums = row.bytes(8);
-        row.require("part", 9);
+        row.verifyChecksum("part", 9);
         return new Part(number, write, size, etagAndNonce[0], modified, metachunks,
                 Cbor.decodeList(checksums, Checksum.class), etagAndNonce.length == 1 ? "" : etagAndNonce[1]);
     }
 
     static Optional<Part> part(Database file, UploadId upload, int number) {
-        return file.one(PART + "WHERE upload=? AND number=?", UploadTable::readPart, Ids.raw(upload), number);
+        return file.one(SELECT_PART + "WHERE upload=? AND number=?", UploadTable::readPart, Ids.raw(upload), number);
     }
 
     static List<Part> parts(Database file, UploadId upload) {
@@ -103,7 +103,7 @@ final class UploadTable {
     }
 
     static List<Part> parts(Database file, UploadId upload, int after, int limit) {
-        return file.all(PART + "WHERE upload=? AND number>? ORDER BY number LIMIT ?", UploadTable::readPart,
+        return file.all(SELECT_PART + "WHERE upload=? AND number>? ORDER BY number LIMIT ?", UploadTable::readPart,
                 Ids.raw(upload), after, limit);
     }
 

@@ -18,7 +18,7 @@ import io.spillway.cluster.directory.sqlite.Database;
 final class VersionCursor {
 
     /** Checking that an id is enough reads every version of the key; with more of them, the stamp is given unchecked. */
-    private static final int MOST_CHECKED = 1_000;
+    private static final int MAX_VERSIONS_CHECKED = 1_000;
 
     private VersionCursor() {}
 
@@ -29,33 +29,33 @@ final class VersionCursor {
         }
         ObjectKey key = new ObjectKey(request.afterKey());
         VersionId marker = request.afterVersion().get();
-        return OptionalLong.of(VersionTable.narrow(file, key, marker).map(row -> row.value().stamp())
+        return OptionalLong.of(VersionTable.findRow(file, key, marker).map(row -> row.value().stamp())
                 .orElseGet(() -> firstOlder(file, key, marker).map(stamp -> stamp + 1).orElse(Long.MIN_VALUE)));
     }
 
     private static Optional<Long> firstOlder(Database file, ObjectKey key, VersionId deleted) {
-        return VersionTable.narrow(file, key, null).filter(current -> looksOlder(current, deleted))
+        return VersionTable.findRow(file, key, null).filter(current -> looksOlder(current, deleted))
                 .map(current -> current.value().stamp())
                 .or(() -> file.one("SELECT stamp FROM former WHERE key=? AND +version<? AND created<=?"
                         + " ORDER BY stamp DESC LIMIT 1", row -> row.number(1), key.utf8(), Ids.raw(deleted),
-                        deleted.written().toEpochMilli()));
+                        deleted.writtenAt().toEpochMilli()));
     }
 
     private static boolean looksOlder(VersionRow row, VersionId than) {
-        return row.version().compareTo(than) < 0 && row.created() <= than.written().toEpochMilli();
+        return row.version().compareTo(than) < 0 && row.created() <= than.writtenAt().toEpochMilli();
     }
 
     /** The stamp of a page's last version, if its id would not be enough for {@link #resolve}. */
     static OptionalLong position(Database file, VersionRow last) {
         long stamp = last.value().stamp();
         VersionId id = last.publicId();
-        List<VersionRow> others = new ArrayList<>(FormerTable.older(file, last.utf8(), Long.MAX_VALUE, MOST_CHECKED));
-        VersionTable.narrow(file, last.key(), null).ifPresent(others::add);
+        List<VersionRow> others = new ArrayList<>(NoncurrentTable.older(file, last.keyBytes(), Long.MAX_VALUE, MAX_VERSIONS_CHECKED));
+        VersionTable.findRow(file, last.key(), null).ifPresent(others::add);
         others.removeIf(row -> row.value().stamp() == stamp);
         // A write to a suspended bucket gives the id null to another version, in another position.
         boolean enough = id.equals(VersionId.NULL)
                 ? others.isEmpty()
-                : others.size() < MOST_CHECKED - 1
+                : others.size() < MAX_VERSIONS_CHECKED - 1
                         && others.stream().allMatch(row -> looksOlder(row, id) == row.value().stamp() < stamp);
         return enough ? OptionalLong.empty() : OptionalLong.of(stamp);
     }

@@ -25,7 +25,7 @@ final class VersionGaps {
     static void noteDestroyed(Transaction tx, VersionRow version) {
         if (tx.header().versioning != Versioning.OFF && HistoryNotes.exist(tx) && !version.isMarker()) {
             long slot = slot(version.key());
-            long from = version.version().written().toEpochMilli();
+            long from = version.version().writtenAt().toEpochMilli();
             long to = ExpiredTable.timeOfExpiry(tx.file(), version).orElse(tx.commitTime());
             Gap known = GAPS.find(tx.file(), slot).orElse(new Gap(from, to));
             GAPS.put(tx, slot, new Gap(Math.min(from, known.from), Math.max(to, known.to)));
@@ -42,12 +42,12 @@ final class VersionGaps {
     }
 
     /** Turns the removal of a key into {@link Action#GONE}, unless its versions prove that it did not exist then. */
-    static Action guard(Transaction tx, KeyAsOf state, Action action, long moment) {
+    static Action guardRemoval(Transaction tx, KeyAsOf state, Action action, long moment) {
         boolean unknown = action == Action.REMOVE && (Stream.of(ALL_KEYS, slot(state.key()))
                 .flatMap(slot -> GAPS.find(tx.file(), slot).stream())
                 .anyMatch(gap -> gap.from <= moment && moment < gap.to)
                 // A null version may have replaced another, and a date in the future proves nothing.
-                || state.extra().stream().anyMatch(row -> KeyAsOf.written(row) > (row.value().named()
+                || state.extra().stream().anyMatch(row -> KeyAsOf.writeTime(row) > (row.value().named()
                         ? tx.commitTime() + CLOCK_SKEW
                         : moment)));
         return unknown ? Action.GONE : action;

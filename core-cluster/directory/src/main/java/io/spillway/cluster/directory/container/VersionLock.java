@@ -51,28 +51,28 @@ record VersionLock(ObjectLock terms, long ends) {
     }
 
     /** Returns whether the lock forbids deleting the version without a bypass. */
-    boolean holds(Transaction tx) {
+    boolean isInForce(Transaction tx) {
         return refusal(tx, Bypass.NONE).isPresent();
     }
 
     /** Why the version must not be removed now. */
     Optional<Refusal> refusal(Transaction tx, Bypass bypass) {
-        if (isHeld()) {
+        if (hasLegalHold()) {
             return Optional.of(new Refusal.Locked("it is under a legal hold"));
         }
-        return binding(tx, bypass).map(retention -> locked(tx, retention));
+        return activeRetention(tx, bypass).map(retention -> retentionRefusal(tx, retention));
     }
 
-    private boolean isHeld() {
+    private boolean hasLegalHold() {
         return terms.hold().filter(LegalHold.ON::equals).isPresent();
     }
 
     /** Returns whether compliance retention is in force. */
-    boolean isCompliant(Transaction tx) {
-        return binding(tx, Bypass.GOVERNANCE).isPresent();
+    boolean hasComplianceRetention(Transaction tx) {
+        return activeRetention(tx, Bypass.GOVERNANCE).isPresent();
     }
 
-    private static Refusal locked(Transaction tx, Retention retention) {
+    private static Refusal retentionRefusal(Transaction tx, Retention retention) {
         return new Refusal.Locked("it is retained until " + retention.until() + " (" + retention.mode() + ")"
                 + (retention.until().toEpochMilli() > tx.clock()
                         ? ""
@@ -80,9 +80,9 @@ record VersionLock(ObjectLock terms, long ends) {
     }
 
     /** Returns the retention if it is in force and not bypassed. */
-    private Optional<Retention> binding(Transaction tx, Bypass bypass) {
+    private Optional<Retention> activeRetention(Transaction tx, Bypass bypass) {
         return terms.retention()
-                .filter(retention -> retention.until().toEpochMilli() > tx.now() || ends > tx.passed())
+                .filter(retention -> retention.until().toEpochMilli() > tx.now() || ends > tx.safeTime())
                 .filter(retention -> retention.mode() == Mode.COMPLIANCE || bypass == Bypass.NONE);
     }
 
@@ -113,7 +113,7 @@ record VersionLock(ObjectLock terms, long ends) {
     }
 
     /** Returns a replicated version's lock. This site measures the elapsed time itself. */
-    static VersionLock arrived(Transaction tx, ObjectLock terms) {
+    static VersionLock ofReplicated(Transaction tx, ObjectLock terms) {
         return terms.equals(ObjectLock.NONE) ? NONE : new VersionLock(terms, ends(tx, terms.retention()));
     }
 
@@ -121,7 +121,7 @@ record VersionLock(ObjectLock terms, long ends) {
     VersionLock strengthened(Transaction tx, ObjectLock other) {
         Optional<Retention> theirs = other.retention().filter(given -> given.until().toEpochMilli() > tx.clock());
         Optional<Retention> retention = theirs
-                .map(given -> binding(tx, Bypass.NONE).map(own -> stronger(own, given)).orElse(given))
+                .map(given -> activeRetention(tx, Bypass.NONE).map(own -> stronger(own, given)).orElse(given))
                 .or(terms::retention);
         return new VersionLock(new ObjectLock(retention, other.hold().filter(LegalHold.ON::equals).or(terms::hold)),
                 Math.max(ends, ends(tx, theirs)));
@@ -133,16 +133,16 @@ record VersionLock(ObjectLock terms, long ends) {
     }
 
     private static long ends(Transaction tx, Optional<Retention> retention) {
-        return retention.map(given -> tx.passed() + given.until().toEpochMilli() - tx.clock()).orElse(Long.MIN_VALUE);
+        return retention.map(given -> tx.safeTime() + given.until().toEpochMilli() - tx.clock()).orElse(Long.MIN_VALUE);
     }
 
     static Outcome change(Transaction tx, LockObject command) {
         if (tx.header().locking == null) {
             return new Outcome.Refused(new Refusal.NotLocking());
         }
-        Optional<VersionRow> version = VersionTable.narrow(tx.file(), command.key(), command.version().orElse(null));
+        Optional<VersionRow> version = VersionTable.findRow(tx.file(), command.key(), command.version().orElse(null));
         if (version.filter(found -> !found.isMarker()).isEmpty()) {
-            VersionTable.requireNone(tx.file(), command.key().utf8());
+            VersionTable.verifyAbsent(tx.file(), command.key().utf8());
             return new Outcome.Refused(
                     command.version().isPresent() ? new Refusal.NoSuchVersion() : new Refusal.NoSuchKey());
         }
@@ -150,7 +150,7 @@ record VersionLock(ObjectLock terms, long ends) {
         VersionLock after;
         switch (command.change()) {
             case ObjectLock.Change.Hold(LegalHold hold) -> {
-                if (before.isHeld() && hold == LegalHold.OFF && command.bypass() == Bypass.NONE) {
+                if (before.hasLegalHold() && hold == LegalHold.OFF && command.bypass() == Bypass.NONE) {
                     return new Outcome.Refused(new Refusal.Locked(
                             "it is under a legal hold, which only a key that may bypass governance takes away"));
                 }
@@ -159,17 +159,17 @@ record VersionLock(ObjectLock terms, long ends) {
             case ObjectLock.Change.Retain(Optional<Retention> retention) -> {
                 ObjectLock terms = new ObjectLock(retention, before.terms.hold());
                 Optional<Refusal> refusal = refusal(tx, terms)
-                        .or(() -> before.weakened(tx, retention, command.bypass()));
+                        .or(() -> before.refuseWeakening(tx, retention, command.bypass()));
                 if (refusal.isPresent()) {
                     return new Outcome.Refused(refusal.get());
                 }
                 // With a clock set ahead, a later date must not shorten the remaining duration.
-                long least = before.binding(tx, command.bypass()).isPresent() ? before.ends : Long.MIN_VALUE;
+                long least = before.activeRetention(tx, command.bypass()).isPresent() ? before.ends : Long.MIN_VALUE;
                 after = new VersionLock(terms, Math.max(least, ends(tx, retention)));
             }
         }
-        version.get().with(tx, version.get().value().locked(after)).update(tx);
-        tx.record(Change.Kind.LOCK, version.get());
+        version.get().withValue(tx, version.get().value().withLock(after)).update(tx);
+        tx.recordChange(Change.Kind.LOCK, version.get());
         return new Outcome.Done();
     }
 
@@ -180,16 +180,16 @@ record VersionLock(ObjectLock terms, long ends) {
         long locked = 0;
         for (Expiry.Retaining wanted : command.versions()) {
             Retention retention = wanted.retention();
-            Optional<VersionRow> version = VersionTable.narrow(tx.file(), wanted.key(), wanted.version())
+            Optional<VersionRow> version = VersionTable.findRow(tx.file(), wanted.key(), wanted.version())
                     .filter(row -> !row.isMarker() && retention.until().toEpochMilli() > tx.clock()
                             && Optional.ofNullable(row.touched()).equals(wanted.touched().map(Instant::toEpochMilli))
-                            && row.value().lock().binding(tx, Bypass.NONE).map(retention::covers).orElse(true));
+                            && row.value().lock().activeRetention(tx, Bypass.NONE).map(retention::covers).orElse(true));
             if (version.isPresent()) {
                 VersionRow row = version.get();
-                row.with(tx, row.value().locked(
+                row.withValue(tx, row.value().withLock(
                         row.value().lock().strengthened(tx, new ObjectLock(Optional.of(retention), Optional.empty()))))
                         .update(tx);
-                tx.record(Change.Kind.LOCK, row);
+                tx.recordChange(Change.Kind.LOCK, row);
                 locked++;
             }
         }
@@ -197,11 +197,11 @@ record VersionLock(ObjectLock terms, long ends) {
     }
 
     /** Refuses to shorten or remove an active retention, or to change its mode. */
-    private Optional<Refusal> weakened(Transaction tx, Optional<Retention> other, Bypass bypass) {
-        return binding(tx, bypass)
+    private Optional<Refusal> refuseWeakening(Transaction tx, Optional<Retention> other, Bypass bypass) {
+        return activeRetention(tx, bypass)
                 .filter(bound -> other.filter(next -> next.mode() == bound.mode()
                         && !next.until().isBefore(bound.until())).isEmpty())
-                .map(bound -> locked(tx, bound));
+                .map(bound -> retentionRefusal(tx, bound));
     }
 
     static Outcome configure(Transaction tx, LockContainer command) {

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * @param touched when a fact that policies use last changed; null if none has, and the version has no tags or lock
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared, and the arrays never leave this package
-record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Long lastRead, @Nullable Long stays,
-        @Nullable Long touched, Value value, Shelf shelf) {
+record VersionRow(byte[] keyBytes, byte[] rawId, long size, long created, @Nullable Long lastRead, @Nullable Long exemptUntil,
+        @Nullable Long touched, Value value, RowTable table) {
     private static final String COLUMNS = "key version size created last_read stays touched value ";
     private static final String MUTABLE = "last_read stays touched value crc";
     private static final RowWrite INSERT_CURRENT = RowWrite.into("INSERT", "version", 9);
@@ -49,13 +49,13 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
     }
 
     /** The table that a row is in. */
-    sealed interface Shelf {
-        Shelf CURRENT = new Current();
-        Shelf FORMER = new Former();
+    sealed interface RowTable {
+        RowTable CURRENT = new Current();
+        RowTable FORMER = new Former();
 
-        record Current() implements Shelf {}
+        record Current() implements RowTable {}
 
-        record Former() implements Shelf {}
+        record Former() implements RowTable {}
 
         /**
          * The table of expired versions.
@@ -63,8 +63,8 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
          * @param batch the ID of the batch that the row expired with
          * @param kind stored by ordinal
          */
-        record Expired(long batch, Kind kind) implements Shelf {
-            boolean marked() {
+        record Expired(long batch, Kind kind) implements RowTable {
+            boolean representsMarker() {
                 return kind == Kind.MARKER;
             }
         }
@@ -80,7 +80,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
     }
 
     static VersionRow read(Row row) throws SQLException {
-        return read(row, _ -> Shelf.CURRENT);
+        return read(row, _ -> RowTable.CURRENT);
     }
 
     /**
@@ -88,146 +88,146 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
      *
      * @param rest reads and verifies the columns after {@code value}
      */
-    static VersionRow read(Row row, Row.Reader<Shelf> rest) throws SQLException {
-        return read(row, rest, Value::rest);
+    static VersionRow read(Row row, Row.Reader<RowTable> rest) throws SQLException {
+        return read(row, rest, Value::readTags);
     }
 
     /** Reads a current version without decoding its tags. */
     static VersionRow readUntagged(Row row) throws SQLException {
-        return read(row, _ -> Shelf.CURRENT, _ -> Tags.NONE);
+        return read(row, _ -> RowTable.CURRENT, _ -> Tags.NONE);
     }
 
-    private static VersionRow read(Row row, Row.Reader<Shelf> rest, Function<ByteBuffer, Tags> tags)
+    private static VersionRow read(Row row, Row.Reader<RowTable> rest, Function<ByteBuffer, Tags> tags)
             throws SQLException {
-        row.begin();
+        row.startChecksum();
         byte[] key = row.bytes(1);
         byte[] version = row.bytes(2);
         long size = row.number(3);
         long created = row.number(4);
         Long lastRead = row.numberOrNull(5);
-        Long stays = row.numberOrNull(6);
+        Long exemptUntil = row.numberOrNull(6);
         Long touched = row.numberOrNull(7);
         ByteBuffer value = ByteBuffer.wrap(row.bytes(8));
-        Shelf shelf = rest.read(row);
-        if (shelf instanceof Shelf.Current) {
-            row.require("version", 9);
+        RowTable table = rest.read(row);
+        if (table instanceof RowTable.Current) {
+            row.verifyChecksum("version", 9);
         }
-        return new VersionRow(key, version, size, created, lastRead, stays, touched, Value.read(value, tags), shelf);
+        return new VersionRow(key, version, size, created, lastRead, exemptUntil, touched, Value.read(value, tags), table);
     }
 
     /** Returns this row with another value, marked as touched for policies. */
-    VersionRow with(Transaction tx, Value other) {
-        return new VersionRow(utf8, raw, size, created, lastRead, stays, tx.now(), other, shelf);
+    VersionRow withValue(Transaction tx, Value other) {
+        return new VersionRow(keyBytes, rawId, size, created, lastRead, exemptUntil, tx.now(), other, table);
     }
 
     VersionRow touched(Transaction tx) {
-        return with(tx, value);
+        return withValue(tx, value);
     }
 
-    VersionRow readAt(Transaction tx, long time) {
-        return new VersionRow(utf8, raw, size, created, time, stays, tx.now(), value, shelf);
+    VersionRow withLastRead(Transaction tx, long time) {
+        return new VersionRow(keyBytes, rawId, size, created, time, exemptUntil, tx.now(), value, table);
     }
 
     /** Returns this row exempted from rules until the given time. */
-    VersionRow staying(Transaction tx, Instant until) {
-        return new VersionRow(utf8, raw, size, created, lastRead, until.toEpochMilli(), tx.now(), value, shelf);
+    VersionRow withExemption(Transaction tx, Instant until) {
+        return new VersionRow(keyBytes, rawId, size, created, lastRead, until.toEpochMilli(), tx.now(), value, table);
     }
 
     /**
      * Returns this row with another storage policy. It is not marked as touched, since no condition uses the storage
      * policy.
      */
-    VersionRow storedBy(StoragePolicyName policy) {
-        return new VersionRow(utf8, raw, size, created, lastRead, stays, touched, value.storedBy(policy), shelf);
+    VersionRow withStoragePolicy(StoragePolicyName policy) {
+        return new VersionRow(keyBytes, rawId, size, created, lastRead, exemptUntil, touched, value.withStoragePolicy(policy), table);
     }
 
     /** Returns this row with another size, so that a marker's row can report the size of the object that it hides. */
-    VersionRow sized(long bytes) {
-        return new VersionRow(utf8, raw, bytes, created, lastRead, stays, touched, value, shelf);
+    VersionRow withSize(long bytes) {
+        return new VersionRow(keyBytes, rawId, bytes, created, lastRead, exemptUntil, touched, value, table);
     }
 
     /** Returns this row under a new key, marked as touched because policies select by key. */
     VersionRow renamed(Transaction tx, ObjectKey key, long stamp) {
-        return new VersionRow(key.utf8(), raw, size, created, lastRead, stays, tx.now(), value.stamped(stamp), shelf);
+        return new VersionRow(key.utf8(), rawId, size, created, lastRead, exemptUntil, tx.now(), value.withStamp(stamp), table);
     }
 
     /** Returns this row assigned to another table. */
-    VersionRow on(Shelf other) {
-        return new VersionRow(utf8, raw, size, created, lastRead, stays, touched, value, other);
+    VersionRow inTable(RowTable other) {
+        return new VersionRow(keyBytes, rawId, size, created, lastRead, exemptUntil, touched, value, other);
     }
 
     void insert(Transaction tx) {
         insertNew(tx);
-        if (current()) {
+        if (isCurrent()) {
             FileTimeTable.insert(tx, this);
         }
     }
 
     /** Leaves the index of file times to the caller, who has the metadata at hand. */
     void insertNew(Transaction tx) {
-        count(tx, 1);
-        store(tx, switch (shelf) {
-            case Shelf.Current _ -> INSERT_CURRENT;
-            case Shelf.Former _ -> INSERT_FORMER;
-            case Shelf.Expired _ -> INSERT_EXPIRED;
+        adjustUsage(tx, 1);
+        store(tx, switch (table) {
+            case RowTable.Current _ -> INSERT_CURRENT;
+            case RowTable.Former _ -> INSERT_FORMER;
+            case RowTable.Expired _ -> INSERT_EXPIRED;
         });
     }
 
     /** Updates only the mutable columns, so that the other indexes are not rewritten. */
     void update(Transaction tx) {
-        store(tx, switch (shelf) {
-            case Shelf.Current _ -> UPDATE_CURRENT;
-            case Shelf.Former _ -> UPDATE_FORMER;
-            case Shelf.Expired _ -> UPDATE_EXPIRED;
+        store(tx, switch (table) {
+            case RowTable.Current _ -> UPDATE_CURRENT;
+            case RowTable.Former _ -> UPDATE_FORMER;
+            case RowTable.Expired _ -> UPDATE_EXPIRED;
         });
     }
 
     private void store(Transaction tx, RowWrite statement) {
         byte[] bytes = value.bytes();
-        switch (shelf) {
-            case Shelf.Current _ -> tx.file().writeChecked(statement, utf8, raw, size, created, lastRead, stays,
+        switch (table) {
+            case RowTable.Current _ -> tx.file().writeChecked(statement, keyBytes, rawId, size, created, lastRead, exemptUntil,
                     touched, bytes);
-            case Shelf.Former _ -> tx.file().writeChecked(statement, utf8, raw, size, created, lastRead, stays,
+            case RowTable.Former _ -> tx.file().writeChecked(statement, keyBytes, rawId, size, created, lastRead, exemptUntil,
                     touched, bytes, value.stamp, value.named ? 1 : 0);
-            case Shelf.Expired(long batch, Shelf.Kind kind) -> tx.file().writeChecked(statement, utf8, raw, size,
-                    created, lastRead, stays, touched, bytes, batch, kind.ordinal());
+            case RowTable.Expired(long batch, RowTable.Kind kind) -> tx.file().writeChecked(statement, keyBytes, rawId, size,
+                    created, lastRead, exemptUntil, touched, bytes, batch, kind.ordinal());
         }
     }
 
     /** Deletes only the row. The version's metachunks, attributes and intents stay. */
     void delete(Transaction tx) {
-        count(tx, -1);
-        switch (shelf) {
-            case Shelf.Current _ -> {
-                tx.file().update("DELETE FROM version WHERE key=? AND version=?", utf8, raw);
+        adjustUsage(tx, -1);
+        switch (table) {
+            case RowTable.Current _ -> {
+                tx.file().update("DELETE FROM version WHERE key=? AND version=?", keyBytes, rawId);
                 FileTimeTable.delete(tx, this);
             }
-            case Shelf.Former _ -> {
-                tx.file().update("DELETE FROM former WHERE key=? AND stamp=?", utf8, value.stamp);
+            case RowTable.Former _ -> {
+                tx.file().update("DELETE FROM former WHERE key=? AND stamp=?", keyBytes, value.stamp);
                 if (isMarker()) {
                     // Without its marker, an expired object is hidden no more.
-                    tx.file().update("DELETE FROM expired WHERE version=? AND marked=1", raw);
+                    tx.file().update("DELETE FROM expired WHERE version=? AND marked=1", rawId);
                 }
             }
-            case Shelf.Expired _ -> tx.file().update("DELETE FROM expired WHERE version=?", raw);
+            case RowTable.Expired _ -> tx.file().update("DELETE FROM expired WHERE version=?", rawId);
         }
     }
 
     /** Adjusts the container's usage for an inserted or deleted row. Expired rows do not count. */
-    private void count(Transaction tx, int rows) {
-        if (shelf instanceof Shelf.Expired) {
+    private void adjustUsage(Transaction tx, int rows) {
+        if (table instanceof RowTable.Expired) {
             return;
         }
         tx.header().objects += rows;
         tx.header().bytes += rows * size;
-        if (current()) {
+        if (isCurrent()) {
             tx.header().current += rows;
             tx.header().currentBytes += rows * size;
         }
     }
 
-    boolean current() {
-        return shelf instanceof Shelf.Current;
+    boolean isCurrent() {
+        return table instanceof RowTable.Current;
     }
 
     boolean isMarker() {
@@ -240,8 +240,8 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
     }
 
     /** Whether this is the version that is asked for, by its id or as {@link VersionId#NULL}. */
-    boolean is(VersionId wanted) {
-        return wanted.equals(VersionId.NULL) ? !value.named : Arrays.equals(raw, Ids.raw(wanted));
+    boolean hasId(VersionId wanted) {
+        return wanted.equals(VersionId.NULL) ? !value.named : Arrays.equals(rawId, Ids.raw(wanted));
     }
 
     /** Returns the ID that clients see if versioning was ever enabled. */
@@ -250,11 +250,11 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
     }
 
     ObjectKey key() {
-        return Ids.key(utf8);
+        return Ids.key(keyBytes);
     }
 
     VersionId version() {
-        return Ids.version(raw);
+        return Ids.version(rawId);
     }
 
     /** Returns the digest of the version's block checksums, in hex. */
@@ -273,7 +273,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
      * @param stamp the position of the committing change; a key's highest is its newest version
      * @param named whether its ID is public; otherwise it is the key's {@link VersionId#NULL}
      * @param attributes the checksum of its row in the attributes table; 0 without one
-     * @param lock {@link VersionLock#holds} says whether it forbids deletion
+     * @param lock {@link VersionLock#isInForce} says whether it forbids deletion
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared, and the array never leaves this package
     record Value(String etag, String policy, byte[] blocksDigest, int metachunks, long stamp, boolean named,
@@ -281,12 +281,12 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
             @Nullable String storageClass, VersionLock lock, Tags tags) {
         private static final List<Placement> PLACEMENTS = List.of(Placement.values());
         /** The length of a SHA-256 digest. */
-        private static final int DIGEST = 32;
-        private static final int PLACEMENT = 2 * Long.BYTES + 2 * Integer.BYTES + 1;
+        private static final int DIGEST_BYTES = 32;
+        private static final int PLACEMENT_OFFSET = 2 * Long.BYTES + 2 * Integer.BYTES + 1;
         /** This flag marks a version with a public ID. The flags byte precedes the placement. */
-        private static final int NAMED = 1;
+        private static final int NAMED_FLAG = 1;
         /** This flag means that a lock follows the digest. */
-        private static final int LOCKED = 2;
+        private static final int LOCKED_FLAG = 2;
 
         private static Value read(ByteBuffer value, Function<ByteBuffer, Tags> tags) {
             long modified = value.getLong();
@@ -295,10 +295,10 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
             int attributes = value.getInt();
             int flags = value.get();
             Placement placement = PLACEMENTS.get(value.get());
-            byte[] digest = new byte[DIGEST];
+            byte[] digest = new byte[DIGEST_BYTES];
             value.get(digest);
-            VersionLock lock = (flags & LOCKED) == 0 ? VersionLock.NONE : VersionLock.read(value);
-            return new Value(text(value), text(value), digest, metachunks, stamp, (flags & NAMED) != 0, modified,
+            VersionLock lock = (flags & LOCKED_FLAG) == 0 ? VersionLock.NONE : VersionLock.read(value);
+            return new Value(text(value), text(value), digest, metachunks, stamp, (flags & NAMED_FLAG) != 0, modified,
                     attributes, placement, textOrNull(value), textOrNull(value), lock, tags.apply(value));
         }
 
@@ -311,10 +311,10 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
                 textBytes += Short.BYTES + text.length;
             }
             boolean locked = !lock.terms().equals(ObjectLock.NONE);
-            ByteBuffer value = ByteBuffer.allocate(PLACEMENT + 1 + DIGEST + (locked ? VersionLock.BYTES : 0)
+            ByteBuffer value = ByteBuffer.allocate(PLACEMENT_OFFSET + 1 + DIGEST_BYTES + (locked ? VersionLock.BYTES : 0)
                     + textBytes);
             value.putLong(modifiedMillis).putLong(stamp).putInt(metachunks).putInt(attributes)
-                    .put((byte) ((named ? NAMED : 0) | (locked ? LOCKED : 0)))
+                    .put((byte) ((named ? NAMED_FLAG : 0) | (locked ? LOCKED_FLAG : 0)))
                     .put((byte) PLACEMENTS.indexOf(placement))
                     .put(blocksDigest);
             if (locked) {
@@ -325,7 +325,7 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
         }
 
         /** Reads the tags, which come last so that they take no space if there are none. */
-        private static Tags rest(ByteBuffer value) {
+        private static Tags readTags(ByteBuffer value) {
             if (!value.hasRemaining()) {
                 return Tags.NONE;
             }
@@ -349,42 +349,42 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
 
         /** The target that the column names, if one holds the bytes; the rest is not read. */
         static Optional<String> target(byte[] value) {
-            return value[PLACEMENT] == 0 ? Optional.empty() : Optional.of(text(behind(value, 2)));
+            return value[PLACEMENT_OFFSET] == 0 ? Optional.empty() : Optional.of(text(skipStrings(value, 2)));
         }
 
         static boolean isLocal(byte[] value) {
-            return PLACEMENTS.get(value[PLACEMENT]) != Placement.REMOTE;
+            return PLACEMENTS.get(value[PLACEMENT_OFFSET]) != Placement.REMOTE;
         }
 
         static VersionLock lock(byte[] value) {
-            return (value[PLACEMENT - 1] & LOCKED) == 0
+            return (value[PLACEMENT_OFFSET - 1] & LOCKED_FLAG) == 0
                     ? VersionLock.NONE
-                    : VersionLock.read(ByteBuffer.wrap(value).position(PLACEMENT + 1 + DIGEST));
+                    : VersionLock.read(ByteBuffer.wrap(value).position(PLACEMENT_OFFSET + 1 + DIGEST_BYTES));
         }
 
         static Tags tags(byte[] value) {
-            return rest(behind(value, 4));
+            return readTags(skipStrings(value, 4));
         }
 
         /** Returns a buffer positioned after the given number of strings. */
-        private static ByteBuffer behind(byte[] value, int texts) {
-            ByteBuffer at = ByteBuffer.wrap(value).position(PLACEMENT + 1 + DIGEST
-                    + ((value[PLACEMENT - 1] & LOCKED) == 0 ? 0 : VersionLock.BYTES));
+        private static ByteBuffer skipStrings(byte[] value, int texts) {
+            ByteBuffer at = ByteBuffer.wrap(value).position(PLACEMENT_OFFSET + 1 + DIGEST_BYTES
+                    + ((value[PLACEMENT_OFFSET - 1] & LOCKED_FLAG) == 0 ? 0 : VersionLock.BYTES));
             for (int left = texts; left > 0; left--) {
                 at.position(at.position() + Short.BYTES + at.getShort(at.position()));
             }
             return at;
         }
 
-        Value placed(Placement place, @Nullable String where, @Nullable String as) {
+        Value withPlacement(Placement place, @Nullable String where, @Nullable String as) {
             return with(modifiedMillis, attributes, place, where, as, lock, tags);
         }
 
-        Value locked(VersionLock other) {
+        Value withLock(VersionLock other) {
             return with(modifiedMillis, attributes, placement, target, storageClass, other, tags);
         }
 
-        Value tagged(Tags others) {
+        Value withTags(Tags others) {
             return with(modifiedMillis, attributes, placement, target, storageClass, lock, others);
         }
 
@@ -393,12 +393,12 @@ record VersionRow(byte[] utf8, byte[] raw, long size, long created, @Nullable Lo
             return with(time, checksum, placement, target, storageClass, lock, tags);
         }
 
-        private Value stamped(long other) {
+        private Value withStamp(long other) {
             return new Value(etag, policy, blocksDigest, metachunks, other, named, modifiedMillis, attributes,
                     placement, target, storageClass, lock, tags);
         }
 
-        Value storedBy(StoragePolicyName other) {
+        Value withStoragePolicy(StoragePolicyName other) {
             return new Value(etag, other.value(), blocksDigest, metachunks, stamp, named, modifiedMillis, attributes,
                     placement, target, storageClass, lock, tags);
         }

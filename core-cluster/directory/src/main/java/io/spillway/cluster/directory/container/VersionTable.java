@@ -40,7 +40,7 @@ import io.spillway.cluster.directory.TieringCommand.NoteReads;
 import io.spillway.cluster.directory.TieringCommand.ReadNote;
 import io.spillway.cluster.directory.TieringCommand.Stay;
 import io.spillway.cluster.directory.container.VersionRow.Placement;
-import io.spillway.cluster.directory.container.VersionRow.Shelf;
+import io.spillway.cluster.directory.container.VersionRow.RowTable;
 import io.spillway.cluster.directory.container.VersionRow.Value;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -49,17 +49,17 @@ import io.spillway.cluster.directory.sqlite.RowWrite;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current version of each key. Noncurrent versions and delete markers are in {@link FormerTable}, and expired
+ * The current version of each key. Noncurrent versions and delete markers are in {@link NoncurrentTable}, and expired
  * versions in {@link ExpiredTable}.
  */
 final class VersionTable {
     static final String COLUMNS = "v.key, v.version, v.size, v.created, v.last_read, v.stays, v.touched, v.value, v.crc";
-    private static final String NARROW = "SELECT " + COLUMNS + " FROM version v ";
-    private static final String WHOLE = "SELECT " + COLUMNS
+    private static final String SELECT_ROW = "SELECT " + COLUMNS + " FROM version v ";
+    private static final String SELECT_WITH_ATTRIBUTES = "SELECT " + COLUMNS
             + ", a.value FROM version v LEFT JOIN attributes a ON a.version=v.version ";
     private static final RowWrite INSERT_ATTRIBUTES = RowWrite.into("INSERT", "attributes", 2);
     /** The last read time has this granularity, so that most reads cause no write. */
-    static final Duration READ_STEP = Duration.ofHours(24);
+    static final Duration LAST_READ_GRANULARITY = Duration.ofHours(24);
 
     /** The parts of a version that are stored in the attributes table. */
     record Extras(ObjectAttributes attributes, List<Checksum> checksums, List<Long> partSizes) {
@@ -69,12 +69,12 @@ final class VersionTable {
     private VersionTable() {}
 
     private static ObjectVersion read(Row row) throws SQLException {
-        return whole(VersionRow.read(row), row, 10);
+        return loadVersion(VersionRow.read(row), row, 10);
     }
 
     /** Reads a version without its tags, which listings omit and which can take 11 kB. */
-    private static ObjectVersion listed(Row row) throws SQLException {
-        return whole(VersionRow.readUntagged(row), row, 10);
+    private static ObjectVersion readForListing(Row row) throws SQLException {
+        return loadVersion(VersionRow.readUntagged(row), row, 10);
     }
 
     /**
@@ -82,37 +82,37 @@ final class VersionTable {
      *
      * @param column the index of the attributes column
      */
-    static ObjectVersion whole(VersionRow narrow, Row row, int column) throws SQLException {
-        return of(narrow, extras(narrow, row, column));
+    static ObjectVersion loadVersion(VersionRow versionRow, Row row, int column) throws SQLException {
+        return of(versionRow, extras(versionRow, row, column));
     }
 
-    static Extras extras(VersionRow narrow, Row row, int column) throws SQLException {
+    static Extras extras(VersionRow versionRow, Row row, int column) throws SQLException {
         Extras extras = Extras.NONE;
-        if (narrow.value().attributes() != 0) {
-            row.begin();
+        if (versionRow.value().attributes() != 0) {
+            row.startChecksum();
             byte[] value = row.bytes(column);
-            row.requireSum("attributes", narrow.value().attributes());
+            row.verifyExpectedChecksum("attributes", versionRow.value().attributes());
             extras = ExtrasCodec.decode(value);
         }
         return extras;
     }
 
-    static ObjectVersion of(VersionRow narrow, Extras extras) {
-        ObjectHead head = new ObjectHead(narrow.key(), narrow.size(), narrow.value().etag(), extras.attributes,
-                narrow.value().tags(),
-                extras.checksums, new StoragePolicyName(narrow.value().policy()), extras.partSizes,
-                narrow.value().lock().terms());
-        return new ObjectVersion(head, narrow.version(),
-                narrow.value().named() ? Optional.of(narrow.version()) : Optional.empty(),
-                narrow.modified(),
-                narrow.value().storageClass() == null ? ObjectStat.STANDARD : narrow.value().storageClass(),
-                narrow.digest(),
-                narrow.value().metachunks(), Optional.ofNullable(narrow.lastRead()).map(Instant::ofEpochMilli));
+    static ObjectVersion of(VersionRow versionRow, Extras extras) {
+        ObjectHead head = new ObjectHead(versionRow.key(), versionRow.size(), versionRow.value().etag(), extras.attributes,
+                versionRow.value().tags(),
+                extras.checksums, new StoragePolicyName(versionRow.value().policy()), extras.partSizes,
+                versionRow.value().lock().terms());
+        return new ObjectVersion(head, versionRow.version(),
+                versionRow.value().named() ? Optional.of(versionRow.version()) : Optional.empty(),
+                versionRow.modified(),
+                versionRow.value().storageClass() == null ? ObjectStat.STANDARD : versionRow.value().storageClass(),
+                versionRow.digest(),
+                versionRow.value().metachunks(), Optional.ofNullable(versionRow.lastRead()).map(Instant::ofEpochMilli));
     }
 
     /** Returns a random sample of current versions by creation time, or all of them if there are few. */
     static List<ObjectVersion> sample(Database file, int count, RandomGenerator random) {
-        List<ObjectVersion> all = file.all(WHOLE + "ORDER BY v.created, v.key, v.version LIMIT " + (count + 1),
+        List<ObjectVersion> all = file.all(SELECT_WITH_ATTRIBUTES + "ORDER BY v.created, v.key, v.version LIMIT " + (count + 1),
                 VersionTable::read);
         if (all.size() <= count) {
             return all;
@@ -122,14 +122,14 @@ final class VersionTable {
                 .orElse(-1L);
         Map<VersionId, ObjectVersion> sample = new LinkedHashMap<>();
         for (int i = 0; i < count && first <= last; i++) {
-            file.one(WHOLE + "WHERE v.created>=? ORDER BY v.created, v.key, v.version LIMIT 1", VersionTable::read,
+            file.one(SELECT_WITH_ATTRIBUTES + "WHERE v.created>=? ORDER BY v.created, v.key, v.version LIMIT 1", VersionTable::read,
                     random.nextLong(first, last + 1)).ifPresent(found -> sample.put(found.version(), found));
         }
         return List.copyOf(sample.values());
     }
 
     static Optional<ObjectVersion> current(Database file, ObjectKey key) {
-        return found(file, key, file.one(WHOLE + "WHERE v.key=?", VersionTable::read, key.utf8()));
+        return verifyIfAbsent(file, key, file.one(SELECT_WITH_ATTRIBUTES + "WHERE v.key=?", VersionTable::read, key.utf8()));
     }
 
     static Optional<ObjectVersion> exact(Database file, ObjectKey key, VersionId version) {
@@ -137,18 +137,18 @@ final class VersionTable {
                 .filter(found -> version.equals(VersionId.NULL)
                         ? found.publicId().isEmpty()
                         : found.version().equals(version))
-                .or(() -> FormerTable.exact(file, key, version));
+                .or(() -> NoncurrentTable.exact(file, key, version));
     }
 
     /** Finds a version even if it has expired or been renamed, so that reads and moves in progress can finish. */
-    static Optional<ObjectVersion> wholeKept(Database file, ObjectKey key, VersionId version) {
+    static Optional<ObjectVersion> findVersionAnywhere(Database file, ObjectKey key, VersionId version) {
         return exact(file, key, version).or(() -> ExpiredTable.exact(file, key, version))
-                .or(() -> Renames.follow(file, version).map(row -> whole(file, row)));
+                .or(() -> Renames.findRenamedRow(file, version).map(row -> loadVersion(file, row)));
     }
 
-    private static <T> Optional<T> found(Database file, ObjectKey key, Optional<T> row) {
+    private static <T> Optional<T> verifyIfAbsent(Database file, ObjectKey key, Optional<T> row) {
         if (row.isEmpty()) {
-            requireNone(file, key.utf8());
+            verifyAbsent(file, key.utf8());
         }
         return row;
     }
@@ -157,24 +157,24 @@ final class VersionTable {
      * Verifies that a missing key is not hidden by damage. A search misled by a damaged row ends next to it, so both
      * neighbours are checked.
      */
-    static void requireNone(Database file, byte[] key) {
-        file.one(NARROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read, key);
-        requireSoundFrom(file, key);
+    static void verifyAbsent(Database file, byte[] key) {
+        file.one(SELECT_ROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read, key);
+        verifyNextRow(file, key);
     }
 
     /** Checks the rows beside many absent keys, once for all keys that fall between the same two rows. */
-    static void requireNone(Database file, List<ObjectKey> keys) {
+    static void verifyAbsent(Database file, List<ObjectKey> keys) {
         byte[] soundUntil = {};
         for (byte[] key : keys.stream().map(ObjectKey::utf8).sorted(Arrays::compareUnsigned).toList()) {
             if (Arrays.compareUnsigned(key, soundUntil) >= 0) {
-                file.one(NARROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read, key);
-                soundUntil = requireSoundFrom(file, key).map(VersionRow::utf8).orElse(KeyRange.BEHIND_ALL);
+                file.one(SELECT_ROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read, key);
+                soundUntil = verifyNextRow(file, key).map(VersionRow::keyBytes).orElse(KeyRange.AFTER_ALL_KEYS);
             }
         }
     }
 
-    private static Optional<VersionRow> requireSoundFrom(Database file, byte[] key) {
-        return file.one(NARROW + "WHERE v.key>=? ORDER BY v.key, v.version LIMIT 1", VersionRow::read, key);
+    private static Optional<VersionRow> verifyNextRow(Database file, byte[] key) {
+        return file.one(SELECT_ROW + "WHERE v.key>=? ORDER BY v.key, v.version LIMIT 1", VersionRow::read, key);
     }
 
     /**
@@ -182,26 +182,26 @@ final class VersionTable {
      * that damage cannot hide any.
      */
     static List<ObjectVersion> range(Database file, byte[] low, byte[] high, int limit) {
-        return range(file, low, high, limit, VersionTable::listed, ObjectVersion::key);
+        return range(file, low, high, limit, VersionTable::readForListing, ObjectVersion::key);
     }
 
     /** Lists the versions in a key range with their tags and locations. */
     static List<FileOperations.Details> details(Database file, ContainerName container, byte[] low, byte[] high,
             int limit) {
         return range(file, low, high, limit, row -> {
-            VersionRow narrow = VersionRow.read(row);
-            return new FileOperations.Details(whole(narrow, row, 10).stat(container),
-                    FileOperations.Place.valueOf(narrow.value().placement().name()));
+            VersionRow versionRow = VersionRow.read(row);
+            return new FileOperations.Details(loadVersion(versionRow, row, 10).stat(container),
+                    FileOperations.Place.valueOf(versionRow.value().placement().name()));
         }, details -> details.stat().ref().key());
     }
 
     private static <T> List<T> range(Database file, byte[] low, byte[] high, int limit, Row.Reader<T> reader,
             Function<T, ObjectKey> key) {
-        file.one(NARROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read, low);
-        List<T> found = file.all(WHOLE + "WHERE v.key>=? AND v.key<? ORDER BY v.key LIMIT ?",
+        file.one(SELECT_ROW + "WHERE v.key<? ORDER BY v.key DESC, v.version DESC LIMIT 1", VersionRow::read, low);
+        List<T> found = file.all(SELECT_WITH_ATTRIBUTES + "WHERE v.key>=? AND v.key<? ORDER BY v.key LIMIT ?",
                 reader, low, high, limit);
         if (found.size() < limit) {
-            requireSoundFrom(file, found.isEmpty() ? low : Ids.next(key.apply(found.getLast()).utf8()));
+            verifyNextRow(file, found.isEmpty() ? low : Ids.successor(key.apply(found.getLast()).utf8()));
         }
         return found;
     }
@@ -209,36 +209,36 @@ final class VersionTable {
     /**
      * Finds the row of the given current or noncurrent version, or of the current version if {@code version} is null.
      */
-    static Optional<VersionRow> narrow(Database file, ObjectKey key, @Nullable VersionId version) {
-        Optional<VersionRow> current = file.one(NARROW + "WHERE v.key=?", VersionRow::read, key.utf8());
+    static Optional<VersionRow> findRow(Database file, ObjectKey key, @Nullable VersionId version) {
+        Optional<VersionRow> current = file.one(SELECT_ROW + "WHERE v.key=?", VersionRow::read, key.utf8());
         return version == null
                 ? current
-                : current.filter(found -> found.is(version)).or(() -> FormerTable.find(file, key, version));
+                : current.filter(found -> found.hasId(version)).or(() -> NoncurrentTable.find(file, key, version));
     }
 
     /** Returns the current versions of those keys that have one. */
-    static List<VersionRow> narrow(Database file, List<ObjectKey> keys) {
-        return file.allIn(NARROW + "WHERE v.key IN", VersionRow::read, keys.stream().map(ObjectKey::utf8).toList());
+    static List<VersionRow> findRows(Database file, List<ObjectKey> keys) {
+        return file.allIn(SELECT_ROW + "WHERE v.key IN", VersionRow::read, keys.stream().map(ObjectKey::utf8).toList());
     }
 
     /** Finds a version's row even if it has expired or been renamed. */
-    static Optional<VersionRow> kept(Database file, ObjectKey key, VersionId version) {
-        return keptAt(file, key, version).or(() -> Renames.follow(file, version));
+    static Optional<VersionRow> findRowAnywhere(Database file, ObjectKey key, VersionId version) {
+        return findRowIncludingExpired(file, key, version).or(() -> Renames.findRenamedRow(file, version));
     }
 
-    static Optional<VersionRow> keptAt(Database file, ObjectKey key, VersionId version) {
-        return narrow(file, key, version).or(() -> ExpiredTable.find(file, key, version));
+    static Optional<VersionRow> findRowIncludingExpired(Database file, ObjectKey key, VersionId version) {
+        return findRow(file, key, version).or(() -> ExpiredTable.find(file, key, version));
     }
 
     /** Lists current rows with keys from {@code low}, inclusive, to {@code high}, exclusive. */
-    static List<VersionRow> narrow(Database file, byte[] low, byte[] high, int limit) {
-        return file.all(NARROW + "WHERE v.key>=? AND v.key<? ORDER BY v.key LIMIT ?", VersionRow::read, low, high,
+    static List<VersionRow> listRows(Database file, byte[] low, byte[] high, int limit) {
+        return file.all(SELECT_ROW + "WHERE v.key>=? AND v.key<? ORDER BY v.key LIMIT ?", VersionRow::read, low, high,
                 limit);
     }
 
     /** Lists current rows after the given key and version, in key order. */
-    static List<VersionRow> behind(Database file, byte[] key, byte[] version, int limit) {
-        return file.all(NARROW + "WHERE (v.key, v.version)>(?,?) ORDER BY v.key, v.version LIMIT ?", VersionRow::read,
+    static List<VersionRow> listAfter(Database file, byte[] key, byte[] version, int limit) {
+        return file.all(SELECT_ROW + "WHERE (v.key, v.version)>(?,?) ORDER BY v.key, v.version LIMIT ?", VersionRow::read,
                 key,
                 version, limit);
     }
@@ -261,15 +261,15 @@ final class VersionTable {
                 ? null
                 : tx.now();
         VersionRow row = new VersionRow(head.key().utf8(), version, head.size(), date, null, null, touched,
-                new Value(head.etag(), head.storagePolicy().value(), digest, metachunks, tx.stamp(),
+                new Value(head.etag(), head.storagePolicy().value(), digest, metachunks, tx.nextStamp(),
                         tx.header().versioning == Versioning.ENABLED, date, attributes,
                         tier.isPresent() ? Placement.REMOTE : Placement.LOCAL,
                         tier.map(Movement.Tier::target).orElse(null),
                         tier.map(Movement.Tier::storageClass).orElse(null),
                         lock, head.tags()),
-                Shelf.CURRENT);
+                RowTable.CURRENT);
         if (lastRead.isPresent()) {
-            row = row.readAt(tx, Math.max(lastRead.get().toEpochMilli(), date));
+            row = row.withLastRead(tx, Math.max(lastRead.get().toEpochMilli(), date));
         }
         row.insertNew(tx);
         FileTimeTable.insert(tx, row, head.attributes().metadata());
@@ -280,29 +280,29 @@ final class VersionTable {
      * Stores a replicated version as noncurrent, or updates its existing row without moving its data. The caller
      * decides which version is current.
      */
-    static void arrive(Transaction tx, Item.Version version, Optional<VersionRow> known) {
+    static void storeReplicated(Transaction tx, Item.Version version, Optional<VersionRow> known) {
         if (known.isEmpty()) {
-            arrive(tx, version, Shelf.FORMER);
+            storeReplicated(tx, version, RowTable.FORMER);
             return;
         }
         VersionRow row = known.get();
         if (!row.value().policy().equals(version.head().storagePolicy().value())) {
-            MetachunkTable.storeAs(tx, row.raw(), version.head().storagePolicy());
+            MetachunkTable.setStoragePolicy(tx, row.rawId(), version.head().storagePolicy());
         }
-        tx.file().update("DELETE FROM attributes WHERE version=?", row.raw());
-        row.with(tx,
-                row.value().modified(version.modified().toEpochMilli(), storeExtras(tx, row.raw(), extras(version)))
-                        .tagged(version.head().tags()).locked(VersionLock.arrived(tx, version.head().lock()))
-                        .storedBy(version.head().storagePolicy()))
+        tx.file().update("DELETE FROM attributes WHERE version=?", row.rawId());
+        row.withValue(tx,
+                row.value().modified(version.modified().toEpochMilli(), storeExtras(tx, row.rawId(), extras(version)))
+                        .withTags(version.head().tags()).withLock(VersionLock.ofReplicated(tx, version.head().lock()))
+                        .withStoragePolicy(version.head().storagePolicy()))
                 .update(tx);
         reindex(tx, row, version.head().attributes());
     }
 
     /** Inserts a replicated version that is new at this site. */
-    static void arrive(Transaction tx, Item.Version version, Shelf shelf) {
+    static void storeReplicated(Transaction tx, Item.Version version, RowTable shelf) {
         ObjectHead head = version.head();
         byte[] id = Ids.raw(version.version());
-        VersionLock lock = VersionLock.arrived(tx, head.lock());
+        VersionLock lock = VersionLock.ofReplicated(tx, head.lock());
         Long touched = head.tags().equals(Tags.NONE) && lock.terms().equals(ObjectLock.NONE) ? null : tx.now();
         new VersionRow(head.key().utf8(), id, head.size(), version.created().toEpochMilli(), null, null, touched,
                 new Value(head.etag(), head.storagePolicy().value(), Ids.digest(version.digest()),
@@ -319,10 +319,10 @@ final class VersionTable {
     }
 
     /** The version of a row, with all its attributes. */
-    static ObjectVersion whole(Database file, VersionRow row) {
+    static ObjectVersion loadVersion(Database file, VersionRow row) {
         return row.value().attributes() == 0
                 ? of(row, Extras.NONE)
-                : file.one("SELECT value FROM attributes WHERE version=?", value -> whole(row, value, 1), row.raw())
+                : file.one("SELECT value FROM attributes WHERE version=?", value -> loadVersion(row, value, 1), row.rawId())
                         .orElseThrow(() -> new DamagedRowException(
                                 file.file() + " is damaged: the attributes of a version are missing"));
     }
@@ -330,7 +330,7 @@ final class VersionTable {
     /** Keeps only the ACL and the checksums, so that a page of versions stays small. */
     static ObjectVersion summary(Database file, VersionRow row) {
         try {
-            ObjectHead head = whole(file, row).head();
+            ObjectHead head = loadVersion(file, row).head();
             return of(row, new Extras(ObjectAttributes.NONE.withSystem(Acl.NAME, head.attributes().system(Acl.NAME)),
                     head.checksums(), List.of()));
         } catch (DamagedRowException _) {
@@ -340,7 +340,7 @@ final class VersionTable {
     }
 
     static Map<String, String> metadata(Database file, VersionRow row) {
-        return row.value().attributes() == 0 ? Map.of() : whole(file, row).head().attributes().metadata();
+        return row.value().attributes() == 0 ? Map.of() : loadVersion(file, row).head().attributes().metadata();
     }
 
     /** Stores a version's attributes, and returns their checksum for the version's row. */
@@ -360,36 +360,36 @@ final class VersionTable {
      */
     static void replaceAttributes(Transaction tx, VersionRow row, ObjectVersion version, ObjectAttributes attributes,
             Optional<Tags> tags) {
-        tx.file().update("DELETE FROM attributes WHERE version=?", row.raw());
-        int checksum = storeExtras(tx, row.raw(),
+        tx.file().update("DELETE FROM attributes WHERE version=?", row.rawId());
+        int checksum = storeExtras(tx, row.rawId(),
                 new Extras(attributes, version.head().checksums(), version.head().partSizes()));
-        row.with(tx, row.value().tagged(tags.orElse(row.value().tags())).modified(tx.date().toEpochMilli(), checksum))
+        row.withValue(tx, row.value().withTags(tags.orElse(row.value().tags())).modified(tx.date().toEpochMilli(), checksum))
                 .update(tx);
         reindex(tx, row, attributes);
     }
 
     /** Edits a version's attributes without changing its modification time. */
     static void editAttributes(Transaction tx, VersionRow row, UnaryOperator<ObjectAttributes> edit) {
-        ObjectHead head = whole(tx.file(), row).head();
-        tx.file().update("DELETE FROM attributes WHERE version=?", row.raw());
-        int checksum = storeExtras(tx, row.raw(),
+        ObjectHead head = loadVersion(tx.file(), row).head();
+        tx.file().update("DELETE FROM attributes WHERE version=?", row.rawId());
+        int checksum = storeExtras(tx, row.rawId(),
                 new Extras(edit.apply(head.attributes()), head.checksums(), head.partSizes()));
-        row.with(tx, row.value().modified(row.value().modifiedMillis(), checksum)).update(tx);
+        row.withValue(tx, row.value().modified(row.value().modifiedMillis(), checksum)).update(tx);
     }
 
     /** Restores a version's earlier metadata, tags and modification time. System attributes are unchanged. */
     static void restore(Transaction tx, VersionRow row, HistoryLog.Editable before) {
         HistoryLog.beforeEdit(tx, row);
-        ObjectHead head = whole(tx.file(), row).head();
+        ObjectHead head = loadVersion(tx.file(), row).head();
         ObjectAttributes attributes = head.attributes().withVisible(before.attributes());
-        tx.file().update("DELETE FROM attributes WHERE version=?", row.raw());
-        int checksum = storeExtras(tx, row.raw(), new Extras(attributes, head.checksums(), head.partSizes()));
-        row.with(tx, row.value().tagged(before.tags()).modified(before.modified(), checksum)).update(tx);
+        tx.file().update("DELETE FROM attributes WHERE version=?", row.rawId());
+        int checksum = storeExtras(tx, row.rawId(), new Extras(attributes, head.checksums(), head.partSizes()));
+        row.withValue(tx, row.value().withTags(before.tags()).modified(before.modified(), checksum)).update(tx);
         reindex(tx, row, attributes);
     }
 
     static void reindex(Transaction tx, VersionRow row, ObjectAttributes attributes) {
-        if (row.current()) {
+        if (row.isCurrent()) {
             FileTimeTable.delete(tx, row);
             FileTimeTable.insert(tx, row, attributes.metadata());
         }
@@ -397,14 +397,14 @@ final class VersionTable {
 
     /** Deletes a version and its dependent rows, and records its local and remote data as garbage. */
     static void remove(Transaction tx, VersionRow version, Graces graces) {
-        byte[] id = version.raw();
+        byte[] id = version.rawId();
         if (version.value().placement() == Placement.BOTH || version.value().placement() == Placement.REMOTE) {
             GarbageTable.noteShare(tx, id, Optional.empty(),
-                    tx.after(graces.remote()));
+                    tx.timeAfter(graces.remote()));
         }
         MetachunkTable.dropAll(tx, id);
         IntentTable.versionRemoved(tx, id, graces);
-        Renames.forget(tx, id);
+        Renames.deleteKeys(tx, id);
         UnprotectedTable.remove(tx, id);
         ReadTable.remove(tx, version);
         VersionGaps.noteDestroyed(tx, version);
@@ -412,19 +412,19 @@ final class VersionTable {
         version.delete(tx);
     }
 
-    static void place(Transaction tx, VersionRow row, Placement placement, @Nullable String target,
+    static void setPlacement(Transaction tx, VersionRow row, Placement placement, @Nullable String target,
             @Nullable String storageClass) {
-        row.with(tx, row.value().placed(placement, target, storageClass)).update(tx);
+        row.withValue(tx, row.value().withPlacement(placement, target, storageClass)).update(tx);
     }
 
     /** Marks an unchanged version for policies to evaluate again. */
     static void touch(Transaction tx, Generation version) {
-        kept(tx.file(), version.key(), version.version()).ifPresent(row -> row.touched(tx).update(tx));
+        findRowAnywhere(tx.file(), version.key(), version.version()).ifPresent(row -> row.touched(tx).update(tx));
     }
 
     static Outcome noteReads(Transaction tx, NoteReads command) {
         for (ReadNote read : command.reads()) {
-            narrow(tx.file(), read.key(), read.version()).ifPresent(row -> noteRead(tx, row, read.at()));
+            findRow(tx.file(), read.key(), read.version()).ifPresent(row -> noteRead(tx, row, read.at()));
         }
         return new Outcome.Done();
     }
@@ -432,20 +432,20 @@ final class VersionTable {
     /** Returns whether the row has changed. */
     static boolean noteRead(Transaction tx, VersionRow row, Instant read) {
         long at = read.toEpochMilli();
-        boolean due = row.lastRead() == null || row.lastRead() <= at - READ_STEP.toMillis();
+        boolean due = row.lastRead() == null || row.lastRead() <= at - LAST_READ_GRANULARITY.toMillis();
         if (due) {
             // The reader's clock may have been set back since the version was written.
-            Exemptions.update(tx, row.readAt(tx, Math.max(at, row.created())));
+            Exemptions.update(tx, row.withLastRead(tx, Math.max(at, row.created())));
         }
         return due;
     }
 
-    static Outcome stay(Transaction tx, Stay command) {
+    static Outcome exemptFromRules(Transaction tx, Stay command) {
         var rows = BatchRows.ofVersions(tx, command.versions());
         for (Generation version : command.versions()) {
-            rows.takeCurrent(version).or(() -> narrow(tx.file(), version.key(), version.version()))
-                    .or(() -> Renames.follow(tx.file(), version.version()))
-                    .ifPresent(row -> Exemptions.update(tx, row.staying(tx, command.until())));
+            rows.takeCurrent(version).or(() -> findRow(tx.file(), version.key(), version.version()))
+                    .or(() -> Renames.findRenamedRow(tx.file(), version.version()))
+                    .ifPresent(row -> Exemptions.update(tx, row.withExemption(tx, command.until())));
         }
         return new Outcome.Done();
     }
@@ -453,14 +453,14 @@ final class VersionTable {
     static Outcome changeStoragePolicy(Transaction tx, ChangeStoragePolicy command) {
         long changed = 0;
         for (Judged judged : command.versions()) {
-            Optional<VersionRow> version = narrow(tx.file(), judged.key(), judged.version())
+            Optional<VersionRow> version = findRow(tx.file(), judged.key(), judged.version())
                     .filter(row -> !row.isMarker()
                             && Objects.equals(row.touched(), judged.touched().map(Instant::toEpochMilli).orElse(null))
                             && !row.value().policy().equals(command.storagePolicy().value()));
             if (version.isPresent()) {
-                version.get().storedBy(command.storagePolicy()).update(tx);
-                MetachunkTable.storeAs(tx, version.get().raw(), command.storagePolicy());
-                tx.record(Change.Kind.STORED, version.get());
+                version.get().withStoragePolicy(command.storagePolicy()).update(tx);
+                MetachunkTable.setStoragePolicy(tx, version.get().rawId(), command.storagePolicy());
+                tx.recordChange(Change.Kind.STORED, version.get());
                 changed++;
             }
         }

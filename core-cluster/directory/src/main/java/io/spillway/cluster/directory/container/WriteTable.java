@@ -28,7 +28,7 @@ final class WriteTable {
     private static final int COMMITTED = 1;
     private static final int ABANDONED = 2;
     /** Any delayed commit of an aborted write arrives long before this. */
-    private static final Duration ABANDONED_KEPT = Duration.ofDays(7);
+    private static final Duration ABANDONED_RETENTION = Duration.ofDays(7);
 
     private static final String SELECT = "SELECT id, state, live, time, crc FROM write ";
     private static final RowWrite REPLACE = RowWrite.into("REPLACE", "write", 5);
@@ -47,7 +47,7 @@ final class WriteTable {
     }
 
     static WriteState state(Database file, WriteId write) {
-        return find(file, Ids.raw(write)).map(Stored::writeState).orElse(WriteState.UNKNOWN);
+        return find(file, Ids.raw(write)).map(WriteRow::writeState).orElse(WriteState.UNKNOWN);
     }
 
     /** Returns the states of those writes that have a row. */
@@ -58,7 +58,7 @@ final class WriteTable {
         return states;
     }
 
-    private record Stored(String id, int state, long live, long time) {
+    private record WriteRow(String id, int state, long live, long time) {
         WriteState writeState() {
             return switch (state) {
                 case OPEN -> WriteState.OPEN;
@@ -68,14 +68,14 @@ final class WriteTable {
         }
     }
 
-    private static Optional<Stored> find(Database file, byte[] write) {
+    private static Optional<WriteRow> find(Database file, byte[] write) {
         return file.one(SELECT + "WHERE id=?", WriteTable::read, write);
     }
 
-    private static Stored read(Row row) throws SQLException {
-        row.begin();
-        Stored stored = new Stored(Ids.hex(row.bytes(1)), row.integer(2), row.number(3), row.number(4));
-        row.require("write", 5);
+    private static WriteRow read(Row row) throws SQLException {
+        row.startChecksum();
+        WriteRow stored = new WriteRow(Ids.hex(row.bytes(1)), row.integer(2), row.number(3), row.number(4));
+        row.verifyChecksum("write", 5);
         return stored;
     }
 
@@ -103,7 +103,7 @@ final class WriteTable {
         byte[] write = Ids.raw(command.write());
         for (Metachunk metachunk : command.metachunks()) {
             int former = MetachunkTable.dropOne(tx, write, metachunk.index());
-            addLive(tx, write, former);
+            addReferences(tx, write, former);
             MetachunkTable.insert(tx, write, write, metachunk);
         }
         return new Outcome.Done();
@@ -136,7 +136,7 @@ final class WriteTable {
             tx.file().update("DELETE FROM write WHERE id=? AND live=0", write);
             return;
         }
-        store(tx, write, COMMITTED, live(tx, write) + metachunks, tx.now());
+        store(tx, write, COMMITTED, referenceCount(tx, write) + metachunks, tx.now());
     }
 
     /** Commits a write that is known to have no row yet. */
@@ -144,8 +144,8 @@ final class WriteTable {
         store(tx, write, COMMITTED, metachunks, tx.now());
     }
 
-    private static long live(Transaction tx, byte[] write) {
-        return find(tx.file(), write).map(Stored::live).orElse(0L);
+    private static long referenceCount(Transaction tx, byte[] write) {
+        return find(tx.file(), write).map(WriteRow::live).orElse(0L);
     }
 
     static Outcome abandon(Transaction tx, AbandonWrite command) {
@@ -170,7 +170,7 @@ final class WriteTable {
     static void abandon(Transaction tx, WriteId write) {
         byte[] id = Ids.raw(write);
         int staged = state(tx.file(), write) == WriteState.OPEN ? MetachunkTable.dropAll(tx, id) : 0;
-        store(tx, id, ABANDONED, live(tx, id) + staged, tx.now());
+        store(tx, id, ABANDONED, referenceCount(tx, id) + staged, tx.now());
     }
 
     /**
@@ -187,17 +187,17 @@ final class WriteTable {
      * Aborts all open writes without recording garbage. They may have been committed after this backup, and their
      * chunks may be an acknowledged object's only data.
      */
-    static void giveUpUnheard(Transaction tx) {
+    static void abortKeepingChunks(Transaction tx) {
         tx.file().all("SELECT id FROM write WHERE state=? ORDER BY id", row -> row.bytes(1), OPEN)
-                .forEach(write -> giveUpUnheard(tx, write));
+                .forEach(write -> abortKeepingChunks(tx, write));
     }
 
-    static void giveUpUnheard(Transaction tx, byte[] write) {
+    static void abortKeepingChunks(Transaction tx, byte[] write) {
         MetachunkTable.delete(tx, write);
         find(tx.file(), write).ifPresent(stored -> store(tx, write, ABANDONED, stored.live, tx.now()));
     }
 
-    static void addLive(Transaction tx, byte[] write, int chunks) {
+    static void addReferences(Transaction tx, byte[] write, int chunks) {
         if (chunks > 0) {
             find(tx.file(), write)
                     .ifPresent(stored -> store(tx, write, stored.state, stored.live + chunks, stored.time));
@@ -205,22 +205,22 @@ final class WriteTable {
     }
 
     /** Counts one chunk of each write as gone for good. A committed write's row goes with its last chunk. */
-    static void release(Transaction tx, List<byte[]> writes) {
-        Map<String, Stored> rows = new HashMap<>();
+    static void releaseReferences(Transaction tx, List<byte[]> writes) {
+        Map<String, WriteRow> rows = new HashMap<>();
         tx.file().allIn(SELECT + "WHERE id IN", WriteTable::read, writes).forEach(row -> rows.put(row.id, row));
         for (byte[] write : writes) {
-            Stored row = rows.remove(Ids.hex(write));
+            WriteRow row = rows.remove(Ids.hex(write));
             if (row != null) {
                 tx.file().write(DELETE, write);
                 if (row.live > 1 || row.state != COMMITTED) {
                     store(tx, write, row.state, row.live - 1, row.time);
-                    rows.put(row.id, new Stored(row.id, row.state, row.live - 1, row.time));
+                    rows.put(row.id, new WriteRow(row.id, row.state, row.live - 1, row.time));
                 }
             }
         }
     }
 
-    static void forgetOld(Transaction tx) {
-        tx.file().update("DELETE FROM write WHERE state=2 AND time<?", tx.now() - ABANDONED_KEPT.toMillis());
+    static void pruneAbandoned(Transaction tx) {
+        tx.file().update("DELETE FROM write WHERE state=2 AND time<?", tx.now() - ABANDONED_RETENTION.toMillis());
     }
 }

@@ -38,13 +38,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class BucketMoves {
     private static final Logger LOG = LoggerFactory.getLogger(BucketMoves.class);
-    private static final String REQUESTS = GroupMap.PREFIX + "move/";
+    private static final String REQUEST_PREFIX = GroupMap.PREFIX + "move/";
     /** A bucket is frozen only after catch-up rounds this short, so that its pause is short too. */
     private static final Duration SHORT_ROUND = Duration.ofMillis(700);
     /** If a copy has not caught up by then, the bucket is written faster than it can be followed. */
-    private static final Duration COPY_LIMIT = Duration.ofHours(12);
-    private static final Duration RETRY = Duration.ofSeconds(5);
-    private static final int REQUESTS_AT_ONCE = 64;
+    private static final Duration COPY_TIMEOUT = Duration.ofHours(12);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
+    private static final int MAX_CONCURRENT_REQUESTS = 64;
 
     private final DirectoryRouter router;
     private final RootView root;
@@ -65,7 +65,7 @@ public final class BucketMoves {
         this.router = router;
         this.root = router.root();
         this.groups = groups;
-        this.history = new JobHistory(new DirectoryTexts(router), router::level);
+        this.history = new JobHistory(new DirectoryStateStore(router), router::level);
     }
 
     /** Lets tests crash nodes between the steps. */
@@ -79,8 +79,8 @@ public final class BucketMoves {
     }
 
     public List<Request> pending() {
-        return root.namespace().settings(REQUESTS).entrySet().stream().map(row -> {
-            ContainerRef bucket = new ContainerRef(row.getKey().substring(REQUESTS.length()));
+        return root.namespace().settings(REQUEST_PREFIX).entrySet().stream().map(row -> {
+            ContainerRef bucket = new ContainerRef(row.getKey().substring(REQUEST_PREFIX.length()));
             return new Request(bucket, Integer.parseInt(row.getValue()),
                     Optional.ofNullable(failures.get(bucket)).map(Failure::message));
         }).toList();
@@ -95,33 +95,33 @@ public final class BucketMoves {
                 && pending().stream().anyMatch(move -> move.bucket.equals(bucket) && move.to != to);
         Outcome.Applied _ = queue(bucket, to).applied();
         if (cancels) {
-            history.keep(mark(bucket), Integer.toString(to));
+            history.save(cancellationKey(bucket), Integer.toString(to));
         }
     }
 
     /** Whether the bucket's last move was cancelled. */
     public boolean isCancelled(ContainerRef bucket) {
-        return history.find(mark(bucket)).isPresent();
+        return history.find(cancellationKey(bucket)).isPresent();
     }
 
-    private static String mark(ContainerRef bucket) {
+    private static String cancellationKey(ContainerRef bucket) {
         return JobHistory.CANCELLED + "move:" + bucket.value();
     }
 
     private Outcome queue(ContainerRef bucket, int to) {
         return router.propose(
-                new NamespaceCommand.KeepSetting(REQUESTS + bucket.value(), Optional.of(Integer.toString(to))));
+                new NamespaceCommand.KeepSetting(REQUEST_PREFIX + bucket.value(), Optional.of(Integer.toString(to))));
     }
 
     /** Queues the moves that empty the root and level the other groups. */
     public void rebalance() throws ObjectStoreException {
-        List<Integer> open = groups.open();
+        List<Integer> open = groups.acceptingBuckets();
         if (open.isEmpty()) {
             throw new IllegalArgumentException(
                     "no other group is ready; a cluster gets more groups when it has more than three nodes");
         }
         for (Outcome outcome : BucketLoad.rebalance(groups.loads(), open).entrySet().stream()
-                .gather(Gatherers.mapConcurrent(REQUESTS_AT_ONCE, move -> queue(move.getKey(), move.getValue())))
+                .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_REQUESTS, move -> queue(move.getKey(), move.getValue())))
                 .toList()) {
             Outcome.Applied _ = outcome.applied();
         }
@@ -140,8 +140,8 @@ public final class BucketMoves {
                 return;
             }
             try {
-                if (failed == null || !isSettled(request.bucket) || System.nanoTime() - failed.at > RETRY.toNanos()) {
-                    carryOut(request);
+                if (failed == null || !isSettled(request.bucket) || System.nanoTime() - failed.at > RETRY_DELAY.toNanos()) {
+                    processRequest(request);
                     failures.remove(request.bucket);
                 }
             } catch (IOException e) {
@@ -177,7 +177,7 @@ public final class BucketMoves {
     }
 
     private boolean isQueued(Request request) {
-        return root.namespace().setting(REQUESTS + request.bucket.value())
+        return root.namespace().setting(REQUEST_PREFIX + request.bucket.value())
                 .equals(Optional.of(Integer.toString(request.to)));
     }
 
@@ -187,7 +187,7 @@ public final class BucketMoves {
                         .filter(entry -> entry.state() != ContainerEntry.State.DRAINING).isPresent();
     }
 
-    private void carryOut(Request request) throws IOException {
+    private void processRequest(Request request) throws IOException {
         settle(request.bucket);
         if (root.home(request.bucket).group() != request.to && isWanted(request)) {
             try {
@@ -197,29 +197,29 @@ public final class BucketMoves {
             }
         }
         if (isQueued(request)) {
-            groups.swap(REQUESTS + request.bucket.value(), Integer.toString(request.to), "");
+            groups.swapSetting(REQUEST_PREFIX + request.bucket.value(), Integer.toString(request.to), "");
         }
     }
 
     private void move(Request request) throws IOException {
         ContainerRef bucket = request.bucket;
         Group destination = root.map().group(request.to);
-        if (destination.changing() || !destination.members().stream().allMatch(groups.survey()::runs)) {
+        if (destination.changing() || !destination.members().stream().allMatch(groups.survey()::isRunning)) {
             throw new IOException("group " + request.to + " lacks a member, or is changing its members");
         }
         try {
             long _ = router.read(bucket, ContainerReads::lastChange);
             if (isQueued(request)) {
-                history.forget(mark(bucket));
+                history.delete(cancellationKey(bucket));
             }
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
         BucketHome settled = root.home(bucket);
-        BucketHome home = swap(bucket, settled, settled.copyingTo(request.to));
+        BucketHome home = swapHome(bucket, settled, settled.copyingTo(request.to));
         var move = new IncomingBucket.Move(bucket, home.move(), home.group());
-        step(request.to, new Handoff(bucket, home.move(), Step.EXPECT));
-        long deadline = System.nanoTime() + COPY_LIMIT.toNanos();
+        proposeStep(request.to, new Handoff(bucket, home.move(), Step.EXPECT));
+        long deadline = System.nanoTime() + COPY_TIMEOUT.toNanos();
         // A round can end an earlier, long one, so only the second short round in a row proves a short backlog.
         for (int shortRounds = 0; shortRounds < 2;) {
             settleFailed(bucket);
@@ -233,14 +233,14 @@ public final class BucketMoves {
         }
         observer.accept("COPIED");
         long frozen = System.nanoTime();
-        step(home.group(), new Handoff(bucket, home.move(), Step.FREEZE));
+        proposeStep(home.group(), new Handoff(bucket, home.move(), Step.FREEZE));
         if (!stage(destination, move, true)) {
             throw new IOException("the last changes took too long to copy");
         }
         observer.accept("STAGED");
-        step(request.to, new Handoff(bucket, home.move(), Step.ADOPT));
-        BucketHome _ = swap(bucket, home, home.committed());
-        step(request.to, new Handoff(bucket, home.move(), Step.RESUME));
+        proposeStep(request.to, new Handoff(bucket, home.move(), Step.ADOPT));
+        BucketHome _ = swapHome(bucket, home, home.committed());
+        proposeStep(request.to, new Handoff(bucket, home.move(), Step.RESUME));
         lastPause = Duration.ofNanos(System.nanoTime() - frozen);
 
         LOG.info("Bucket {} moved from group {} to group {}, and paused for {} ms", name(bucket), home.group(),
@@ -267,15 +267,15 @@ public final class BucketMoves {
     private void settle(ContainerRef bucket) throws IOException {
         BucketHome home = root.home(bucket);
         if (home.phase() == BucketHome.Phase.COPYING) {
-            home = swap(bucket, home, home.aborted());
+            home = swapHome(bucket, home, home.aborted());
             var move = new IncomingBucket.Move(bucket, home.move(), home.group());
             root.map().group(home.other()).members()
                     .forEach(member -> Thread.startVirtualThread(() -> unstage(member, move)));
         }
         if (home.phase() == BucketHome.Phase.DECIDED) {
-            step(home.group(), new Handoff(bucket, home.move(), Step.RESUME));
-            step(home.other(), new Handoff(bucket, home.move(), Step.EVICT));
-            BucketHome _ = swap(bucket, home, home.settled());
+            proposeStep(home.group(), new Handoff(bucket, home.move(), Step.RESUME));
+            proposeStep(home.other(), new Handoff(bucket, home.move(), Step.EVICT));
+            BucketHome _ = swapHome(bucket, home, home.settled());
         }
     }
 
@@ -287,13 +287,13 @@ public final class BucketMoves {
         }
     }
 
-    private BucketHome swap(ContainerRef bucket, BucketHome from, BucketHome to) throws IOException {
-        groups.swap(BucketHome.PREFIX + bucket.value(), from.text(), to.text());
+    private BucketHome swapHome(ContainerRef bucket, BucketHome from, BucketHome to) throws IOException {
+        groups.swapSetting(BucketHome.PREFIX + bucket.value(), from.text(), to.text());
         observer.accept(to.phase().name());
         return to;
     }
 
-    private void step(int group, Handoff step) throws IOException {
+    private void proposeStep(int group, Handoff step) throws IOException {
         Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, step,
                 OptionalLong.of(root.term()))
                 .sendTo(group, System.nanoTime() + RemoteGroup.DOWN_AFTER.toNanos());

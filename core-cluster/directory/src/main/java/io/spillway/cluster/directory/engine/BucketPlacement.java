@@ -16,7 +16,7 @@ import io.spillway.cluster.directory.topology.BucketLoad;
 /** Gives each new bucket to the group with the least load. */
 final class BucketPlacement {
     /** Counting reads a row for each bucket, so a burst of new ones adds to the last count. */
-    private static final Duration RECOUNT = Duration.ofSeconds(10);
+    private static final Duration RECOUNT_INTERVAL = Duration.ofSeconds(10);
 
     private final Groups groups;
     private final RootView root;
@@ -34,7 +34,7 @@ final class BucketPlacement {
                 || root.replica().filter(replica -> !replica.files().containers().exists(bucket)).isEmpty()) {
             return Optional.empty();
         }
-        List<Integer> open = new ArrayList<>(groups.open());
+        List<Integer> open = new ArrayList<>(groups.acceptingBuckets());
         while (!open.isEmpty()) {
             int group = lightest(open);
             try {
@@ -49,12 +49,12 @@ final class BucketPlacement {
     }
 
     private synchronized int lightest(List<Integer> open) {
-        if (!loads.keySet().equals(Set.copyOf(open)) || System.nanoTime() - countedAt > RECOUNT.toNanos()) {
+        if (!loads.keySet().equals(Set.copyOf(open)) || System.nanoTime() - countedAt > RECOUNT_INTERVAL.toNanos()) {
             loads = BucketLoad.byGroup(groups.loads(), open);
             countedAt = System.nanoTime();
         }
         int group = BucketLoad.lightest(loads);
-        loads.merge(group, BucketLoad.EMPTY, Long::sum);
+        loads.merge(group, BucketLoad.EMPTY_BUCKET_WEIGHT, Long::sum);
         return group;
     }
 }

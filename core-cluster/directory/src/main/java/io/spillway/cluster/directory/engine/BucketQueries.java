@@ -135,7 +135,7 @@ public abstract sealed class BucketQueries extends RootQueries permits Directory
     }
 
     @Override
-    public Optional<ObjectVersion> kept(ContainerRef container, ObjectKey key, VersionId version)
+    public Optional<ObjectVersion> findIncludingExpired(ContainerRef container, ObjectKey key, VersionId version)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.kept(key, version));
     }
@@ -147,7 +147,7 @@ public abstract sealed class BucketQueries extends RootQueries permits Directory
     }
 
     @Override
-    public List<Optional<Metachunk>> only(ContainerRef container, List<VersionId> versions)
+    public List<Optional<Metachunk>> singleMetachunks(ContainerRef container, List<VersionId> versions)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.only(versions));
     }

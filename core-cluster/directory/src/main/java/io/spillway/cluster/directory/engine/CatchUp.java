@@ -24,16 +24,16 @@ import org.slf4j.LoggerFactory;
  */
 final class CatchUp {
     private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
-    private static final Duration START_LIMIT = Duration.ofMinutes(10);
-    private static final Duration BETWEEN_ATTEMPTS = Duration.ofSeconds(1);
-    private static final AtomicLong OPENINGS = new AtomicLong();
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final AtomicLong FILE_GENERATIONS = new AtomicLong();
 
     private final DirectoryGroup group;
     private final AtomicBoolean copying = new AtomicBoolean();
     /** Changes when the files are replaced by those of another member. */
-    private volatile long opening = OPENINGS.incrementAndGet();
+    private volatile long fileGeneration = FILE_GENERATIONS.incrementAndGet();
     /** The members through which this node joined; it may know no others yet. */
-    private volatile List<NodeAddress> joined = List.of();
+    private volatile List<NodeAddress> seedMembers = List.of();
 
     CatchUp(DirectoryGroup group) {
         this.group = group;
@@ -43,13 +43,13 @@ final class CatchUp {
         return copying.get();
     }
 
-    long opening() {
-        return opening;
+    long fileGeneration() {
+        return fileGeneration;
     }
 
     /** Waits at startup until this member is current, which may need other nodes to start too. */
-    void awaitOthers(BooleanSupplier needless) throws IOException {
-        long end = System.nanoTime() + START_LIMIT.toNanos();
+    void awaitQuorum(BooleanSupplier needless) throws IOException {
+        long end = System.nanoTime() + START_TIMEOUT.toNanos();
         while (!needless.getAsBoolean()) {
             long before = group.appliedIndex();
             try {
@@ -64,16 +64,16 @@ final class CatchUp {
                     throw new IOException("this node was stopped while it waited for a quorum", e);
                 }
                 if (copying.get() || group.appliedIndex() > before) {
-                    end = System.nanoTime() + START_LIMIT.toNanos();
+                    end = System.nanoTime() + START_TIMEOUT.toNanos();
                     continue;
                 }
                 if (System.nanoTime() - end > 0) {
                     throw new IOException("this node has not reached a quorum of the nodes in "
-                            + START_LIMIT.toMinutes()
+                            + START_TIMEOUT.toMinutes()
                             + " minutes; start them. If most are permanently lost, run: spillway cluster recover", e);
                 }
                 if (group.others().filter(all -> all.isRemoved(group.log())).isPresent()) {
-                    throw new IOException(OtherMembers.REMOVED, e);
+                    throw new IOException(OtherMembers.REMOVED_MESSAGE, e);
                 }
                 LOG.info(
                         "waiting for a quorum of the nodes ({}). If most are permanently lost, stop this node and run: spillway cluster recover",
@@ -90,7 +90,7 @@ final class CatchUp {
     }
 
     /** Starts copying the other members' files, because they have purged log entries that this member needs. */
-    void fallenBehind() {
+    void onFallenBehind() {
         if (!group.isClosed() && copying.compareAndSet(false, true)) {
             Thread.ofPlatform().name("directory-copy").daemon().start(() -> {
                 synchronized (group) {
@@ -114,13 +114,13 @@ final class CatchUp {
                 // From here on, the member may fall behind again.
                 copying.set(false);
                 group.resume();
-                opening = OPENINGS.incrementAndGet();
+                fileGeneration = FILE_GENERATIONS.incrementAndGet();
                 LOG.info("the metadata copy is complete; this node resumes");
                 Thread.startVirtualThread(() -> releaseOnceCurrent(sources));
                 return;
             } catch (IOException | RuntimeException e) {
                 LOG.warn("the metadata cannot be copied now; retrying: {}", e.getMessage());
-                if (!Waits.sleep(BETWEEN_ATTEMPTS)) {
+                if (!Waits.sleep(RETRY_DELAY)) {
                     return;
                 }
             }
@@ -129,10 +129,10 @@ final class CatchUp {
 
     /** Waits at most until the lease expires. A later copy takes the lease over, since it has the same holder. */
     private void releaseOnceCurrent(CopySources sources) {
-        long copied = opening;
+        long copied = fileGeneration;
         long expiry = System.nanoTime() + DirectoryService.LEASE.toNanos();
         boolean current = false;
-        while (!group.isClosed() && !copying.get() && opening == copied && expiry - System.nanoTime() > 0) {
+        while (!group.isClosed() && !copying.get() && fileGeneration == copied && expiry - System.nanoTime() > 0) {
             if (current) {
                 sources.release();
                 return;
@@ -144,12 +144,12 @@ final class CatchUp {
     /** Reads the members from disk, because the log briefly forgets them while the leader reports that it is behind. */
     private List<NodeAddress> knownMembers() throws IOException {
         List<Peer> known = ReplicatedLog.members(group.settings().folder().resolve("raft"));
-        return Stream.concat(joined.stream(), known.stream().map(GroupMember::addressOf)).distinct().toList();
+        return Stream.concat(seedMembers.stream(), known.stream().map(GroupMember::addressOf)).distinct().toList();
     }
 
     /** Names members that this one's log may not know yet. */
-    void introduce(List<NodeAddress> members) {
-        joined = members;
+    void setSeedMembers(List<NodeAddress> members) {
+        seedMembers = members;
     }
 
     private CopySources sources(List<NodeAddress> members) {
@@ -159,21 +159,21 @@ final class CatchUp {
     /** Implements {@link MemberDirectory#join}. */
     void join(GroupMember joining, List<NodeAddress> members, String replaced, BooleanSupplier needless)
             throws IOException {
-        joined = members;
+        seedMembers = members;
         CopySources sources = sources(members);
         sources.retry("Joining the cluster", () -> {
             long before = group.appliedIndex();
-            sources.lease();
+            sources.renewLease();
             try {
                 sources.askLeader(DirectoryService.JOIN + "?name=" + joining.name() + "&address=" + joining.address()
                         + "&replaces=" + replaced).close();
             } finally {
                 if (copying.get() || group.appliedIndex() > before) {
-                    sources.progressed();
+                    sources.recordProgress();
                 }
             }
         });
-        awaitOthers(needless);
+        awaitQuorum(needless);
         sources.release();
     }
 }

@@ -34,7 +34,7 @@ public interface ChunkDirectory extends SharedState, ContainerEntries, VersionRo
     long relocations();
 
     /** Returns a counter that changes whenever a write commits with a replica missing. */
-    long shortWrites();
+    long degradedWrites();
 
     /** Returns the latest time that has certainly passed. Setting the clock forward does not advance it. */
     Instant passed();

@@ -39,7 +39,7 @@ import io.spillway.cluster.directory.topology.GroupMap;
 
 /**
  * Creation and removal of containers: steps that each commit in one file, so that a crash leaves a state from which
- * {@link #driveOn} goes on.
+ * {@link #resumePending} goes on.
  *
  * <pre>
  *   creating --file made--> active --asked--> closing --file closed--> draining --nothing left--> (gone)
@@ -48,28 +48,28 @@ import io.spillway.cluster.directory.topology.GroupMap;
  * </pre>
  */
 final class ContainerCreation {
-    private static final int PAGE = 256;
+    private static final int PAGE_SIZE = 256;
     /** Far more locks than containers are created or deleted concurrently. */
-    private static final int LOCKS = 64;
+    private static final int LOCK_STRIPES = 64;
 
     private final DirectoryRouter router;
-    private final int page;
+    private final int pageSize;
     private final BucketPlacement placement;
     /**
      * Serializes the steps of each container, whose state is read under the lock. A stale step could activate a
      * container whose file is closed.
      */
-    private final List<ReentrantLock> driving = Stream.generate(ReentrantLock::new).limit(LOCKS).toList();
+    private final List<ReentrantLock> containerLocks = Stream.generate(ReentrantLock::new).limit(LOCK_STRIPES).toList();
     private final ReadWriteLock requests = new ReentrantReadWriteLock();
 
     ContainerCreation(DirectoryRouter router, Groups groups) {
-        this(router, groups, PAGE);
+        this(router, groups, PAGE_SIZE);
     }
 
-    ContainerCreation(DirectoryRouter router, Groups groups, int page) {
+    ContainerCreation(DirectoryRouter router, Groups groups, int pageSize) {
         this.placement = new BucketPlacement(groups, router.root());
         this.router = router;
-        this.page = page;
+        this.pageSize = pageSize;
     }
 
     Outcome create(AccountName account, ContainerName name, Optional<StoragePolicyName> storagePolicy,
@@ -94,7 +94,7 @@ final class ContainerCreation {
      */
     Outcome begin(Command first) {
         try {
-            if (requests.readLock().tryLock(Directory.PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (requests.readLock().tryLock(Directory.PROPOSAL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
                 try {
                     return run(first);
                 } finally {
@@ -116,7 +116,7 @@ final class ContainerCreation {
     private Outcome run(Command first) {
         if (!router.root().leads()) {
             return router.root().replica()
-                    .map(replica -> replica.proposals().elsewhere(DirectoryService.CONTAINER, first,
+                    .map(replica -> replica.proposals().runOnLeader(DirectoryService.CONTAINER, first,
                             () -> runAsLeader(first)))
                     .orElseGet(() -> forward(first));
         }
@@ -126,17 +126,17 @@ final class ContainerCreation {
     private Outcome runAsLeader(Command first) {
         long term = router.root().term();
         return switch (first) {
-            case ReserveName reserve -> finish(reserve.name(), router.proposeHere(term, reserve));
-            case AdoptContainer adopted -> finish(adopted.container().name(), router.proposeHere(term, adopted));
-            case NamespaceCommand.ReclaimName(ContainerRef ref, boolean _) -> alone(ref, () -> {
+            case ReserveName reserve -> finishReservation(reserve.name(), router.proposeHere(term, reserve));
+            case AdoptContainer adopted -> finishReservation(adopted.container().name(), router.proposeHere(term, adopted));
+            case NamespaceCommand.ReclaimName(ContainerRef ref, boolean _) -> withContainerLock(ref, () -> {
                 // A removal that has dropped the file must forget the row first.
-                Outcome _ = driveOn(ref);
+                Outcome _ = resumePending(ref);
                 Outcome reclaimed = router.proposeHere(term, first);
                 return reclaimed instanceof Outcome.Created(ContainerEntry entry)
-                        ? finish(entry.name(), reclaimed)
+                        ? finishReservation(entry.name(), reclaimed)
                         : reclaimed;
             });
-            case BeginClosing(ContainerRef ref) -> alone(ref, () -> {
+            case BeginClosing(ContainerRef ref) -> withContainerLock(ref, () -> {
                 Outcome begun = router.proposeHere(term, first);
                 return begun instanceof Outcome.Done ? finishClosing(term, ref) : begun;
             });
@@ -147,7 +147,7 @@ final class ContainerCreation {
     /** Removes a bucket whose file is lost on every member. On the leader only. */
     Outcome discard(ContainerRef ref) {
         long term = router.root().term();
-        return alone(ref, () -> {
+        return withContainerLock(ref, () -> {
             for (Command step : List.of(new FileCommand.AbandonFile(ref), new BeginClosing(ref),
                     new FreeName(ref))) {
                 Outcome outcome = router.proposeHere(term, step);
@@ -162,15 +162,15 @@ final class ContainerCreation {
     private Outcome forward(Command first) {
         Outcome outcome = new RoutedProposal(router, router.newOperation(), Origin.APPLIANCE, first,
                 OptionalLong.empty())
-                .forward(GroupMap.ROOT, DirectoryService.CONTAINER, Directory.PATIENCE);
+                .forward(GroupMap.ROOT, DirectoryService.CONTAINER, Directory.PROPOSAL_TIMEOUT);
         boolean _ = router.root().catchUp();
         return outcome;
     }
 
-    private Outcome finish(ContainerName name, Outcome reserved) {
+    private Outcome finishReservation(ContainerName name, Outcome reserved) {
         return switch (reserved) {
             case Outcome.Created(ContainerEntry entry) -> {
-                Outcome made = driveOn(entry.ref());
+                Outcome made = resumePending(entry.ref());
                 yield switch (made) {
                     case Outcome.Done _ -> new Outcome.Created(active(entry));
                     // The name is reserved, and the next maintenance round finishes the creation.
@@ -180,7 +180,7 @@ final class ContainerCreation {
             }
             case Outcome.Refused(Refusal.NameTaken _) -> {
                 // Finish an interrupted creation, so that the caller finds the bucket usable.
-                router.namespace().byName(name).ifPresent(holder -> driveOn(holder.ref()));
+                router.namespace().byName(name).ifPresent(holder -> resumePending(holder.ref()));
                 yield reserved;
             }
             case Outcome.Applied _,Outcome.Refused _,Outcome.Unknown _ -> reserved;
@@ -212,8 +212,8 @@ final class ContainerCreation {
         return made instanceof Outcome.Done ? router.proposeHere(term, new Activate(entry.ref())) : made;
     }
 
-    private Outcome alone(ContainerRef ref, Supplier<Outcome> steps) {
-        ReentrantLock lock = driving.get(Math.floorMod(ref.hashCode(), LOCKS));
+    private Outcome withContainerLock(ContainerRef ref, Supplier<Outcome> steps) {
+        ReentrantLock lock = containerLocks.get(Math.floorMod(ref.hashCode(), LOCK_STRIPES));
         lock.lock();
         try {
             return steps.get();
@@ -238,20 +238,20 @@ final class ContainerCreation {
     }
 
     /** Resumes every unfinished creation and deletion. */
-    void driveOn() {
+    void resumePending() {
         if (!router.root().leads()) {
             return;
         }
-        List<ContainerEntry> unsettled = router.namespace().unsettled(Optional.empty(), page);
+        List<ContainerEntry> unsettled = router.namespace().unsettled(Optional.empty(), pageSize);
         while (!unsettled.isEmpty()) {
-            unsettled.forEach(entry -> driveOn(entry.ref()));
-            unsettled = router.namespace().unsettled(Optional.of(unsettled.getLast().ref()), page);
+            unsettled.forEach(entry -> resumePending(entry.ref()));
+            unsettled = router.namespace().unsettled(Optional.of(unsettled.getLast().ref()), pageSize);
         }
     }
 
-    private Outcome driveOn(ContainerRef ref) {
+    private Outcome resumePending(ContainerRef ref) {
         long term = router.root().term();
-        return alone(ref, () -> router.namespace().byRef(ref).map(entry -> switch (entry.state()) {
+        return withContainerLock(ref, () -> router.namespace().byRef(ref).map(entry -> switch (entry.state()) {
             case CREATING, CREATING_LOCKING, CREATING_FOLLOWING -> finishCreating(term, entry);
             case ACTIVE -> new Outcome.Done();
             case CLOSING -> finishClosing(term, ref);

@@ -31,7 +31,7 @@ final class CopySources {
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
 
     /** Failures in a row without progress; an election or the restart of a node takes fewer. */
-    private static final int ATTEMPTS = 30;
+    private static final int MAX_ATTEMPTS = 30;
 
     private final OtherMembers others;
     private final BooleanSupplier wanted;
@@ -53,14 +53,14 @@ final class CopySources {
         void run() throws IOException;
     }
 
-    /** Repeats a step until it succeeds, or has failed too often since the last {@link #progressed}. */
+    /** Repeats a step until it succeeds, or has failed too often since the last {@link #recordProgress}. */
     void retry(String what, Step step) throws IOException {
         while (true) {
             try {
                 step.run();
                 return;
             } catch (IOException e) {
-                if (++failures >= ATTEMPTS || isRefusal(e, RefusedCall.FORBIDDEN) || !wanted.getAsBoolean()
+                if (++failures >= MAX_ATTEMPTS || isRefusal(e, RefusedCall.FORBIDDEN) || !wanted.getAsBoolean()
                         || !Waits.sleep(RETRY_PAUSE)) {
                     throw new IOException(what + " failed: " + e.getMessage()
                             + ". Check the other nodes, then repeat the command; it resumes", e);
@@ -70,14 +70,14 @@ final class CopySources {
         }
     }
 
-    void progressed() {
+    void recordProgress() {
         failures = 0;
     }
 
     /** Takes or renews the lease, and learns of new members. */
-    void lease() {
+    void renewLease() {
         leasedAt = OptionalLong.of(System.nanoTime());
-        List<NodeAddress> _ = tell(List.copyOf(members), DirectoryService.HOLD);
+        List<NodeAddress> _ = callMembers(List.copyOf(members), DirectoryService.HOLD);
     }
 
     String holder() {
@@ -86,12 +86,12 @@ final class CopySources {
 
     /** A member that misses both attempts keeps its log and dropped files until the lease expires. */
     void release() {
-        List<NodeAddress> missed = tell(List.copyOf(members), DirectoryService.RELEASE);
-        List<NodeAddress> _ = tell(missed, DirectoryService.RELEASE);
+        List<NodeAddress> missed = callMembers(List.copyOf(members), DirectoryService.RELEASE);
+        List<NodeAddress> _ = callMembers(missed, DirectoryService.RELEASE);
     }
 
     /** Returns the members that did not answer. */
-    private List<NodeAddress> tell(List<NodeAddress> recipients, String path) {
+    private List<NodeAddress> callMembers(List<NodeAddress> recipients, String path) {
         List<NodeAddress> missed = new ArrayList<>();
         for (NodeAddress member : recipients) {
             try {
@@ -109,7 +109,7 @@ final class CopySources {
         return missed;
     }
 
-    NodeClient.Answer askLeader(String path) throws IOException {
+    NodeClient.StreamedResponse askLeader(String path) throws IOException {
         return others.askLeader(List.copyOf(members), path, TIMEOUT);
     }
 
@@ -125,19 +125,19 @@ final class CopySources {
                 + (have.isPresent() ? "&have=" + have.getAsLong() : "");
         IOException failure = new ConnectException("there is no other node");
         for (NodeAddress member : List.copyOf(members)) {
-            try (NodeClient.Answer answer = others.client(member).open("GET", others.path(path), new byte[0],
+            try (NodeClient.StreamedResponse answer = others.client(member).open("GET", others.path(path), new byte[0],
                     TIMEOUT)) {
-                FileTransfer.receive(name, answer.body(), file, this::advanced);
+                FileTransfer.receive(name, answer.body(), file, this::onBytesReceived);
                 members.addFirst(member);
                 return;
             } catch (IOException e) {
-                failure = OtherMembers.moreTelling(failure, e);
+                failure = OtherMembers.moreInformative(failure, e);
             }
         }
         throw failure;
     }
 
-    private void advanced() throws IOException {
+    private void onBytesReceived() throws IOException {
         if (!wanted.getAsBoolean()) {
             throw new InterruptedIOException("this node is stopping");
         }
@@ -148,7 +148,7 @@ final class CopySources {
 
     void leaseIfDue() {
         if (leasedAt.isEmpty() || System.nanoTime() - leasedAt.getAsLong() > RENEW_EVERY.toNanos()) {
-            lease();
+            renewLease();
         }
     }
 

@@ -14,7 +14,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.ContainerBackups.InlineObjects;
 import io.spillway.cluster.api.transition.Intent.IntentId;
@@ -26,7 +26,7 @@ import io.spillway.cluster.directory.UpkeepCommand.RecordBackup;
 import io.spillway.cluster.directory.container.BackupIncrement;
 import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
-import io.spillway.cluster.directory.container.ContainerRefit;
+import io.spillway.cluster.directory.container.ContainerRestore;
 import io.spillway.cluster.directory.container.InlineBodies;
 import io.spillway.cluster.directory.namespace.NamespaceExtract;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
@@ -37,7 +37,7 @@ import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 /** Writes backups of container files and of the namespace file. */
 final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     /** A smaller file is always backed up in full, and its writes pay for no journal. */
-    private static final long INCREMENTAL_FROM = 1 << 20;
+    private static final long MIN_INCREMENTAL_BYTES = 1 << 20;
 
     private final DirectoryRouter router;
     /** The estimated size of the copies that are being written, so that no two count on the same free space. */
@@ -55,21 +55,21 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     @Override
     public long copyTo(ContainerRef container, Path file) throws ObjectStoreException, IOException {
         Kind kind = write(container, file, Optional.empty(), new InlineObjects.None());
-        return checked(container, file, kind, new InlineObjects.None(), Optional.empty()).sequence();
+        return finishAndVerify(container, file, kind, new InlineObjects.None(), Optional.empty()).sequence();
     }
 
     @Override
-    public Copy copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline, String target)
+    public BackupFile copyTo(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline, String target)
             throws ObjectStoreException, IOException {
         // A journal that has stopped starts again with this backup, which then has to be full.
-        Optional<Long> mark = since.isPresent() && router.use(container, BackupIncrement::isTracked)
+        Optional<Long> mark = since.isPresent() && router.withFile(container, BackupIncrement::isTracked)
                 ? since
                 : Optional.empty();
         if (mark.isEmpty() && router.level().isAtLeast(FormatLevel.V24)
-                && router.read(container, ContainerReads::copyBytes) > INCREMENTAL_FROM) {
+                && router.read(container, ContainerReads::copyBytes) > MIN_INCREMENTAL_BYTES) {
             Outcome.Applied _ = router.propose(new UpkeepCommand.StartJournal(container)).applied();
         }
-        return checked(container, file, write(container, file, mark, inline), inline, Optional.of(target));
+        return finishAndVerify(container, file, write(container, file, mark, inline), inline, Optional.of(target));
     }
 
     @Override
@@ -78,7 +78,7 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     }
 
     @Override
-    public long copyBytes(ContainerRef container) throws ObjectStoreException {
+    public long estimateBackupBytes(ContainerRef container) throws ObjectStoreException {
         return router.read(container, ContainerReads::copyBytes);
     }
 
@@ -90,7 +90,7 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     }
 
     @Override
-    public Instant date() {
+    public Instant backupTime() {
         return Instant.ofEpochMilli(router.time().commitTime());
     }
 
@@ -101,10 +101,10 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     private Kind write(ContainerRef container, Path file, Optional<Long> since, InlineObjects inline)
             throws ObjectStoreException, IOException {
         refuseExisting(file);
-        long needed = since.isPresent() ? 0 : copyBytes(container);
+        long needed = since.isPresent() ? 0 : estimateBackupBytes(container);
         long others = reservedBytes.getAndAdd(needed);
         try {
-            long free = Math.max(0, DirectoryRoom.forCopy(router.settings(), file) - others);
+            long free = Math.max(0, DirectoryDiskSpace.spaceForTemporaryFile(router.settings(), file) - others);
             return write(container, file, since, inline, needed, free);
         } finally {
             reservedBytes.addAndGet(-needed);
@@ -119,10 +119,10 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
         // From level 26 on the estimate is the whole file, of which the logs and indexes are not copied.
         long least = router.level().isAtLeast(FormatLevel.V26) ? needed / 2 : needed;
         if (least > room && !mayBeLess) {
-            throw noRoom(needed, room, file);
+            throw insufficientSpace(needed, room, file);
         }
         try {
-            return router.use(container, open -> {
+            return router.withFile(container, open -> {
                 boolean tracked = BackupIncrement.isTracked(open);
                 if (tracked && since.isPresent() && BackupIncrement.write(open, since.get(), file, room, inline)) {
                     return Kind.INCREMENT;
@@ -134,7 +134,7 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
             Throwable cause = e instanceof VolumeFailedException ? e : e.getCause();
             if (cause instanceof VolumeExhaustedException) {
                 Files.deleteIfExists(file);
-                throw noRoom(Math.max(needed, room), room, file);
+                throw insufficientSpace(Math.max(needed, room), room, file);
             }
             if (cause instanceof VolumeFailedException) {
                 throw new IOException("the copy " + file + " could not be written: " + e.getMessage(), e);
@@ -143,13 +143,13 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
         }
     }
 
-    private static ObjectStoreException noRoom(long needed, long room, Path file) {
+    private static ObjectStoreException insufficientSpace(long needed, long room, Path file) {
         return new ObjectStoreException.InsufficientStorage(
                 ("the metadata backup needs %,d bytes of temporary space, but only %,d are available on the disk of %s; free some space there")
                         .formatted(needed, room, file.getParent()));
     }
 
-    private Copy checked(ContainerRef container, Path copy, Kind kind, InlineObjects inline, Optional<String> target)
+    private BackupFile finishAndVerify(ContainerRef container, Path copy, Kind kind, InlineObjects inline, Optional<String> target)
             throws ObjectStoreException, IOException {
         boolean compact = kind != Kind.FULL && router.level().isAtLeast(FormatLevel.V26);
         try {
@@ -162,12 +162,12 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
             if (kind == Kind.INCREMENT) {
                 BackupIncrement.verify(copy);
             } else {
-                ContainerRefit.Facts _ = ContainerRefit.check(copy, container);
+                ContainerRestore.BackupSummary _ = ContainerRestore.verifyBackup(copy, container);
             }
-            return new Copy(ContainerFile.lastChangeOf(copy),
+            return new BackupFile(ContainerFile.lastChangeOf(copy),
                     kind == Kind.FULL ? Optional.empty() : Optional.of(BackupIncrement.markOf(copy)),
                     kind == Kind.INCREMENT, compact);
-        } catch (UnusableCopyException | DamagedFileException e) {
+        } catch (UnusableBackupException | DamagedFileException e) {
             throw new ObjectStoreException.Damaged("bucket " + container
                     + " cannot be backed up, its copy is damaged: " + e.getMessage(), e);
         } catch (VolumeFailedException e) {
@@ -195,14 +195,14 @@ final class DirectoryBackups implements ContainerBackups, NamespaceBackups {
     }
 
     @Override
-    public void record(ContainerRef container, RemoteObject backup, long sequence, Optional<Chain> chain)
+    public void recordBackup(ContainerRef container, RemoteObject backup, long sequence, Optional<Chain> chain)
             throws ObjectStoreException {
         Outcome.Applied _ = router.propose(new RecordBackup(container, backup, sequence,
                 chain.filter(_ -> router.level().isAtLeast(FormatLevel.V24)))).applied();
     }
 
     @Override
-    public List<Recorded> recorded(ContainerRef container) throws ObjectStoreException {
+    public List<Recorded> latestBackups(ContainerRef container) throws ObjectStoreException {
         return router.read(container, ContainerReads::backups);
     }
 

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Supplies object versions to the policy evaluator. */
 final class DirectoryCandidates implements Candidates {
-    private static final int CONTAINERS = 1000;
+    private static final int CONTAINER_PAGE_SIZE = 1000;
 
     private final DirectoryRouter router;
     private final DirectoryFolders folders;
@@ -110,17 +110,17 @@ final class DirectoryCandidates implements Candidates {
     }
 
     @Override
-    public Standing standing(ContainerRef container) throws ObjectStoreException {
+    public Standing scanState(ContainerRef container) throws ObjectStoreException {
         return router.read(container, ContainerReads::standing);
     }
 
     @Override
     public List<ContainerEntry> withLifecycle() {
         List<ContainerEntry> found = new ArrayList<>();
-        List<ContainerRef> page = router.index().withLifecycle(Optional.empty(), CONTAINERS);
+        List<ContainerRef> page = router.index().withLifecycle(Optional.empty(), CONTAINER_PAGE_SIZE);
         while (!page.isEmpty()) {
             page.forEach(ref -> container(ref).ifPresent(found::add));
-            page = router.index().withLifecycle(Optional.of(page.getLast()), CONTAINERS);
+            page = router.index().withLifecycle(Optional.of(page.getLast()), CONTAINER_PAGE_SIZE);
         }
         found.sort(Comparator.comparing(container -> container.name().value()));
         return found;
@@ -138,7 +138,7 @@ final class DirectoryCandidates implements Candidates {
 
     @Override
     public boolean anyLifecycle() {
-        return router.only().map(only -> !only.files().index().withLifecycle(Optional.empty(), 1).isEmpty())
+        return router.soleGroup().map(only -> !only.files().index().withLifecycle(Optional.empty(), 1).isEmpty())
                 .orElseGet(new MergedWork(router)::anyLifecycle);
     }
 
@@ -148,9 +148,9 @@ final class DirectoryCandidates implements Candidates {
     }
 
     @Override
-    public Walk changed(ContainerRef container, Changed changed) {
+    public VersionCursor scanChanged(ContainerRef container, IncrementalScan changed) {
         boolean byFileAge = changed.timed().stream().anyMatch(time -> time.fact() == ElapsedFact.FILE_AGE);
-        return new Walk() {
+        return new VersionCursor() {
             private @Nullable ChangedWalk walk;
 
             @Override
@@ -173,7 +173,7 @@ final class DirectoryCandidates implements Candidates {
     }
 
     @Override
-    public PlacedWalk placed(ContainerRef container) {
+    public NoncurrentCursor scanNoncurrent(ContainerRef container) {
         PlacedVersions walk = new PlacedVersions();
         return limit -> walk.isOver()
                 ? Optional.empty()
@@ -181,13 +181,13 @@ final class DirectoryCandidates implements Candidates {
     }
 
     @Override
-    public Optional<Place> place(ContainerRef container, ObjectKey key, VersionId version)
+    public Optional<Place> versionPosition(ContainerRef container, ObjectKey key, VersionId version)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.place(key, version));
     }
 
     @Override
-    public void reviewed(ContainerRef container, Review review) throws ObjectStoreException {
+    public void saveReview(ContainerRef container, Review review) throws ObjectStoreException {
         Outcome outcome = router.propose(new NoteReview(container, review));
         if (!(outcome instanceof Outcome.Done || outcome instanceof Outcome.Refused(Refusal.NoSuchContainer _))) {
             throw new IllegalStateException("the directory answered " + outcome.applied());
@@ -206,21 +206,21 @@ final class DirectoryCandidates implements Candidates {
     }
 
     @Override
-    public Optional<Candidate> exact(ContainerRef container, ObjectKey key, VersionId version)
+    public Optional<Candidate> findVersion(ContainerRef container, ObjectKey key, VersionId version)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.candidate(key, version));
     }
 
     @Override
-    public List<Candidate> former(ContainerRef container, Optional<VersionId> after, int limit)
+    public List<Candidate> noncurrentVersions(ContainerRef container, Optional<VersionId> after, int limit)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.former(after, limit));
     }
 
     @Override
-    public List<ContainerEntry> deleted() {
-        return Stream.iterate(router.namespace().unsettled(Optional.empty(), CONTAINERS), page -> !page.isEmpty(),
-                page -> router.namespace().unsettled(Optional.of(page.getLast().ref()), CONTAINERS))
+    public List<ContainerEntry> deletedContainers() {
+        return Stream.iterate(router.namespace().unsettled(Optional.empty(), CONTAINER_PAGE_SIZE), page -> !page.isEmpty(),
+                page -> router.namespace().unsettled(Optional.of(page.getLast().ref()), CONTAINER_PAGE_SIZE))
                 .flatMap(List::stream).filter(entry -> entry.state() == ContainerEntries.ContainerEntry.State.DRAINING)
                 .sorted(Comparator.comparing(ContainerEntries.ContainerEntry::created).reversed())
                 .map(DirectoryCandidates::entry).toList();
@@ -236,7 +236,7 @@ final class DirectoryCandidates implements Candidates {
     public List<Candidate> manifests(ContainerRef container, String prefix, Optional<ObjectKey> after,
             Optional<Instant> changedSince) throws ObjectStoreException {
         // During a rolling upgrade, the leader of the bucket's group may not know this query.
-        return router.only().isEmpty() && !router.level().isAtLeast(FormatLevel.V26)
+        return router.soleGroup().isEmpty() && !router.level().isAtLeast(FormatLevel.V26)
                 ? List.of()
                 : router.scan(container, reads -> reads.manifests(prefix, after, changedSince));
     }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /** The change logs of the container files. */
 final class DirectoryChangeLog implements ChangeLog {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryChangeLog.class);
-    private static final int PAGE = 256;
+    private static final int PAGE_SIZE = 256;
 
     private final DirectoryRouter router;
 
@@ -32,19 +32,19 @@ final class DirectoryChangeLog implements ChangeLog {
         this.router = router;
     }
 
-    private interface Look {
+    private interface ContainerVisitor {
         /** Returns whether to continue the scan. */
-        boolean at(ContainerRef container, ContainerReads reads);
+        boolean visit(ContainerRef container, ContainerReads reads);
     }
 
     /** Visits containers with unread changes. Skips damaged ones, so that they do not block the others. */
-    private void lookAtUnread(Optional<ContainerRef> after, Consumer<ContainerRef> unavailable, Look look)
+    private void scanUnread(Optional<ContainerRef> after, Consumer<ContainerRef> unavailable, ContainerVisitor visitor)
             throws ObjectStoreException {
-        List<ContainerRef> page = router.index().withUnreadChanges(after, PAGE);
+        List<ContainerRef> page = router.index().withUnreadChanges(after, PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerRef ref : page) {
                 try {
-                    if (!router.read(ref, reads -> look.at(ref, reads))) {
+                    if (!router.read(ref, reads -> visitor.visit(ref, reads))) {
                         return;
                     }
                 } catch (ObjectStoreException.Damaged _) {
@@ -53,16 +53,16 @@ final class DirectoryChangeLog implements ChangeLog {
                     unavailable.accept(ref);
                 }
             }
-            page = router.index().withUnreadChanges(Optional.of(page.getLast()), PAGE);
+            page = router.index().withUnreadChanges(Optional.of(page.getLast()), PAGE_SIZE);
         }
     }
 
     @Override
-    public List<ContainerRef> pending(String follower, Optional<ContainerRef> after, int limit)
+    public List<ContainerRef> containersWithChanges(String follower, Optional<ContainerRef> after, int limit)
             throws ObjectStoreException {
         List<ContainerRef> pending = new ArrayList<>();
         // A bucket whose group is down may have changes.
-        lookAtUnread(after, pending::add, (ref, reads) -> {
+        scanUnread(after, pending::add, (ref, reads) -> {
             if (reads.isUnread(follower)) {
                 pending.add(ref);
             }
@@ -77,7 +77,7 @@ final class DirectoryChangeLog implements ChangeLog {
     }
 
     @Override
-    public void leave(String follower, ContainerRef container) throws ObjectStoreException {
+    public void unfollow(String follower, ContainerRef container) throws ObjectStoreException {
         apply(new StopFollowing(container, follower));
     }
 
@@ -93,7 +93,7 @@ final class DirectoryChangeLog implements ChangeLog {
     }
 
     @Override
-    public Page page(ContainerRef container, Optional<Mark> after, int limit) throws ObjectStoreException {
+    public Page listVersions(ContainerRef container, Optional<Mark> after, int limit) throws ObjectStoreException {
         return router.read(container, reads -> reads.page(after, limit));
     }
 
@@ -101,18 +101,18 @@ final class DirectoryChangeLog implements ChangeLog {
         Outcome.Applied _ = router.propose(command).applied();
     }
 
-    private record Waiting(ContainerRef container, Backlog backlog) {}
+    private record FollowerBacklog(ContainerRef container, Backlog backlog) {}
 
     /** Drops followers, largest backlog first, until at most {@code most} changes are retained. */
-    void bound(long most) throws ObjectStoreException {
-        List<Waiting> waiting = new ArrayList<>();
-        lookAtUnread(Optional.empty(), _ -> {}, (ref, reads) -> {
-            reads.backlogs().forEach(backlog -> waiting.add(new Waiting(ref, backlog)));
+    void enforceLimit(long most) throws ObjectStoreException {
+        List<FollowerBacklog> waiting = new ArrayList<>();
+        scanUnread(Optional.empty(), _ -> {}, (ref, reads) -> {
+            reads.backlogs().forEach(backlog -> waiting.add(new FollowerBacklog(ref, backlog)));
             return true;
         });
-        waiting.sort(Comparator.comparingLong((Waiting each) -> each.backlog.changes()).reversed());
-        while (kept(waiting) > most) {
-            Waiting slow = waiting.removeFirst();
+        waiting.sort(Comparator.comparingLong((FollowerBacklog each) -> each.backlog.changes()).reversed());
+        while (retainedChanges(waiting) > most) {
+            FollowerBacklog slow = waiting.removeFirst();
             apply(new DropFollower(slow.container, slow.backlog.follower(), slow.backlog.position()));
             LOG.warn("{} has not read {} changes of bucket {} and was unsubscribed from it: at most {} changes are retained",
                     slow.backlog.follower(), slow.backlog.changes(), slow.container, most);
@@ -120,8 +120,8 @@ final class DirectoryChangeLog implements ChangeLog {
     }
 
     /** Counts the retained changes: each container retains the backlog of its slowest follower. */
-    private static long kept(List<Waiting> waiting) {
-        return waiting.stream().collect(Collectors.toMap(Waiting::container,
+    private static long retainedChanges(List<FollowerBacklog> waiting) {
+        return waiting.stream().collect(Collectors.toMap(FollowerBacklog::container,
                 each -> each.backlog.changes(), Math::max)).values().stream().mapToLong(Long::longValue).sum();
     }
 }

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * keeps the log since the base. Otherwise it takes a new base, and fetches only the files that have changed.
  */
 final class DirectoryCopy {
-    static final String WHOLE = "copied";
+    static final String COMPLETE_MARKER = "copied";
 
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryCopy.class);
     private static final String RAFT = "raft";
@@ -83,15 +83,15 @@ final class DirectoryCopy {
 
     /** The old directory stays as it is until the copy is complete. */
     void run() throws IOException {
-        finish(folder);
-        sources.lease();
+        finishInstall(folder);
+        sources.renewLease();
         try {
             install(folder, fetchAll());
         } catch (RefusedCall e) {
             if (e.status() != RefusedCall.NOT_FOUND) {
                 throw e;
             }
-            try (NodeClient.Answer copy = sources.askLeader(DirectoryService.COPY)) {
+            try (NodeClient.StreamedResponse copy = sources.askLeader(DirectoryService.COPY)) {
                 Format23Copy.receive(copy.body(), folder);
             }
         }
@@ -119,7 +119,7 @@ final class DirectoryCopy {
     }
 
     private LeaderLog leaderLog() throws IOException {
-        try (NodeClient.Answer answer = sources.askLeader(DirectoryService.POSITION + "?name=" + sources.holder())) {
+        try (NodeClient.StreamedResponse answer = sources.askLeader(DirectoryService.POSITION + "?name=" + sources.holder())) {
             ByteBuffer numbers = ByteBuffer.wrap(answer.body().readAllBytes());
             return new LeaderLog(new LogPosition(numbers.getLong(), numbers.getLong()), numbers.getLong());
         }
@@ -129,7 +129,7 @@ final class DirectoryCopy {
     private void fetchBuckets(Checkpoint from) throws IOException {
         List<ContainerRef> buckets;
         try (WorkIndex index = WorkIndex.open(staging.resolve(FileTransfer.INDEX), false)) {
-            buckets = index.made();
+            buckets = index.containersWithFiles();
         }
         Path containers = Files.createDirectories(staging.resolve("containers"));
         Set<Path> current = new HashSet<>();
@@ -141,7 +141,7 @@ final class DirectoryCopy {
             } else if (fetchIfPresent(ref.value(), from.base.index(), appliedIndex(file, ref), file)) {
                 current.add(file);
                 new Checkpoint(from.base, ref.value()).write(staging.resolve(CHECKPOINT));
-                sources.progressed();
+                sources.recordProgress();
             } else {
                 LOG.warn("No reachable node has an intact file of bucket {}; continuing without it", ref);
             }
@@ -187,27 +187,27 @@ final class DirectoryCopy {
         if (Files.exists(folder.resolve(RAFT))) {
             copyTree(folder.resolve(RAFT), staging.resolve(RAFT));
         }
-        ReplicatedLog.beginBehind(staging.resolve(RAFT), base);
+        ReplicatedLog.resetAfter(staging.resolve(RAFT), base);
         FileTrees.walk(staging).forEach(Database::sync);
         Files.deleteIfExists(staging.resolve(CHECKPOINT));
         // The marker is written last, so after a power cut it proves that everything else is on disk.
-        Files.writeString(staging.resolve(WHOLE), "");
-        Database.syncFolderOf(staging.resolve(WHOLE));
-        finish(folder);
+        Files.writeString(staging.resolve(COMPLETE_MARKER), "");
+        Database.syncFolderOf(staging.resolve(COMPLETE_MARKER));
+        finishInstall(folder);
     }
 
     /** Moves a complete staged copy into place, including one left by a crash. */
-    static void finish(Path folder) throws IOException {
+    static void finishInstall(Path folder) throws IOException {
         Path fresh = staging(folder);
         Path former = folder.resolveSibling(folder.getFileName() + "-former");
-        if (Files.exists(fresh.resolve(WHOLE))) {
+        if (Files.exists(fresh.resolve(COMPLETE_MARKER))) {
             if (Files.exists(folder)) {
                 FileTrees.delete(former);
                 Files.move(folder, former, StandardCopyOption.ATOMIC_MOVE);
             }
             Files.move(fresh, folder, StandardCopyOption.ATOMIC_MOVE);
             Database.syncFolderOf(folder);
-            Files.delete(folder.resolve(WHOLE));
+            Files.delete(folder.resolve(COMPLETE_MARKER));
         }
         FileTrees.delete(folder.resolve(FileTransfer.SCRATCH));
         FileTrees.delete(former);

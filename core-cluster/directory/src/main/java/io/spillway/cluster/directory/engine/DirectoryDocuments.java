@@ -47,7 +47,7 @@ final class DirectoryDocuments implements ContainerDocuments {
     }
 
     @Override
-    public Map<String, String> applied(ContainerRef container) throws ObjectStoreException {
+    public Map<String, String> appliedDocuments(ContainerRef container) throws ObjectStoreException {
         return router.setting(container, ContainerSettings::documents);
     }
 }

@@ -112,7 +112,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
                 DirectoryRouter.Scope.ALL);
         Groups groups = new Groups(router);
         DirectoryEngine engine = new DirectoryEngine(router, groups, new ContainerCreation(router, groups));
-        engine.containers.driveOn();
+        engine.containers.resumePending();
         return engine;
     }
 
@@ -127,20 +127,20 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     /** Makes this node the first member of a group, which others can join. */
-    public void found(GroupMember member) throws IOException {
+    public void bootstrapGroup(GroupMember member) throws IOException {
         containers.pauseLock().lock();
         try {
-            router.hosted().found(member);
+            router.hosted().bootstrap(member);
         } finally {
             containers.pauseLock().unlock();
         }
     }
 
     @Override
-    public void awaitOthers() throws IOException {
+    public void awaitQuorum() throws IOException {
         Optional<DirectoryGroup> replica = router.root().replica();
         if (replica.isPresent()) {
-            replica.get().catchUp().awaitOthers(() -> router.root().replica().isEmpty());
+            replica.get().catchUp().awaitQuorum(() -> router.root().replica().isEmpty());
         }
         NodeAdmission.confirm(router.root(), groups.map());
     }
@@ -152,9 +152,9 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     @Override
-    public boolean awaitApplied(long index, Duration patience) {
+    public boolean awaitApplied(long index, Duration timeout) {
         // A node outside the root reads every bucket at its leader, so it is never behind.
-        return router.root().replica().map(root -> root.awaitApplied(index, patience)).orElse(true);
+        return router.root().replica().map(root -> root.awaitApplied(index, timeout)).orElse(true);
     }
 
     @Override
@@ -163,8 +163,8 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     @Override
-    public long shortWrites() {
-        return replicas().mapToLong(replica -> replica.applier().shortWrites()).sum();
+    public long degradedWrites() {
+        return replicas().mapToLong(replica -> replica.applier().degradedWrites()).sum();
     }
 
     @Override
@@ -178,7 +178,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         return router.root().leads();
     }
 
@@ -213,9 +213,9 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     @Override
-    public void handOver(Predicate<NodeId> suits) {
+    public void handOver(Predicate<NodeId> eligible) {
         router.root().replica()
-                .ifPresent(root -> root.handOver(member -> suits.test(GroupMember.nodeOf(member.name()))));
+                .ifPresent(root -> root.handOver(member -> eligible.test(GroupMember.nodeOf(member.name()))));
     }
 
     @Override
@@ -242,17 +242,17 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
 
     @Override
     public Optional<ContainerEntry> findCurrent(ContainerName name) throws ObjectStoreException {
-        return router.enter(name, ReadBarrier.Scope.EVERYTHING);
+        return router.resolveBucket(name, ReadBarrier.Scope.EVERYTHING);
     }
 
     @Override
     public Optional<ContainerEntry> findForWrite(ContainerName name) throws ObjectStoreException {
-        return router.enter(name, ReadBarrier.Scope.SETTINGS);
+        return router.resolveBucket(name, ReadBarrier.Scope.SETTINGS);
     }
 
     @Override
     public boolean isCurrent() {
-        return router.only().map(DirectoryGroup::isCurrent)
+        return router.soleGroup().map(DirectoryGroup::isCurrent)
                 .orElseGet(() -> router.root().confirmedWithin(RemoteGroup.DOWN_AFTER)
                         || router.root().confirmedWithin(RootView.LEASE)
                                 && groups.survey().replicas().values().stream().anyMatch(GroupSurvey.Status::leads));
@@ -267,12 +267,12 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     @Override
-    public Outcome propose(OperationId operation, Origin origin, Command command, Duration patience) {
-        return router.propose(operation, origin, command, patience);
+    public Outcome propose(OperationId operation, Origin origin, Command command, Duration timeout) {
+        return router.propose(operation, origin, command, timeout);
     }
 
     @Override
-    public Outcome proposeHere(long term, Command command) {
+    public Outcome proposeAsLeader(long term, Command command) {
         return router.proposeHere(term, command);
     }
 
@@ -282,7 +282,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     /** Allocates a new term for this start, which distinguishes the owners of transitions. */
-    public long drawTerm() throws IOException {
+    public long allocateTerm() throws IOException {
         return switch (router.propose(new DrawTerm())) {
             case Outcome.Drawn(long term) -> term;
             case Outcome.Applied _,Outcome.Refused _,Outcome.Unknown _ ->
@@ -298,12 +298,12 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     @Override
-    public Optional<ContainerFiles.Damage> standstill() {
-        return router.hosted().standstill();
+    public Optional<ContainerFiles.Damage> writeBlocker() {
+        return router.hosted().writeBlocker();
     }
 
     @Override
-    public Optional<ContainerFiles.Damage> standstillElsewhere() {
+    public Optional<ContainerFiles.Damage> writeBlockerOnAnyNode() {
         return groups.reports().flatMap(report -> report.standstill().stream()).findFirst();
     }
 
@@ -318,8 +318,8 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     @Override
-    public Optional<ContainerFiles.Damage> wrongClock() {
-        return router.time().apart();
+    public Optional<ContainerFiles.Damage> clockSkewWarning() {
+        return router.time().clockSkewWarning();
     }
 
     @Override
@@ -344,8 +344,8 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     /** Removes drained containers and resumes unfinished creations and deletions. Called periodically. */
-    public void driveOn() {
-        containers.driveOn();
+    public void resumePendingContainers() {
+        containers.resumePending();
     }
 
     /**
@@ -358,14 +358,14 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     /** Returns whether there is enough free space to store small objects inline. */
-    public boolean hasRoomForBytes() {
-        return router.takesInline();
+    public boolean hasSpaceForInline() {
+        return router.acceptsInline();
     }
 
     /** Reserves disk space that other programs cannot use. Called periodically. */
-    public void keepRoom() throws IOException {
+    public void reserveDiskSpace() throws IOException {
         for (DirectoryGroup replica : replicas().toList()) {
-            replica.room().keep();
+            replica.diskSpace().restoreBallast();
         }
     }
 
@@ -425,8 +425,8 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     /** Drops the slowest change log followers until the retained changes are within the limit. */
-    public void boundChangeLogs(long most) throws ObjectStoreException {
-        new DirectoryChangeLog(router).bound(most);
+    public void boundChangeLogs(long maxChanges) throws ObjectStoreException {
+        new DirectoryChangeLog(router).enforceLimit(maxChanges);
     }
 
     /** Removes expired operation outcomes from idle containers. */
@@ -450,7 +450,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     @Override
-    public Map<Limit, Long> holdings(AccountName account) {
+    public Map<Limit, Long> usageByLimit(AccountName account) {
         return usage.holdings(account);
     }
 
@@ -458,7 +458,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     public Containers.Capacity capacityByQuota(ContainerEntry container) throws ObjectStoreException {
         ContainerQuota quota = quota(container.ref());
         long ofAccount = limits(container.account()).getOrDefault(Limit.BYTES, Long.MAX_VALUE)
-                - holdings(container.account()).getOrDefault(Limit.BYTES, 0L);
+                - usageByLimit(container.account()).getOrDefault(Limit.BYTES, 0L);
         long ofBucket = quota.mostBytes().orElse(Long.MAX_VALUE) - quota.bytes();
         return new Containers.Capacity(quota.bytes(), Math.max(0, Math.min(ofAccount, ofBucket)));
     }
@@ -474,7 +474,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
     }
 
     @Override
-    public long countLeftBehind(ContainerRef container) throws ObjectStoreException {
+    public long countDivergentVersions(ContainerRef container) throws ObjectStoreException {
         return stream().countLeftBehind(container);
     }
 }

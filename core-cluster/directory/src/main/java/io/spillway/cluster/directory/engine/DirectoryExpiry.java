@@ -24,7 +24,7 @@ import io.spillway.cluster.directory.container.ContainerReads;
 /** Implements expiry by rule on the container files. */
 final class DirectoryExpiry implements Expiry {
     /** This many versions fit in one log entry even with the longest keys. */
-    private static final int AT_ONCE = 100;
+    private static final int BATCH_SIZE = 100;
 
     private final DirectoryRouter router;
 
@@ -35,10 +35,10 @@ final class DirectoryExpiry implements Expiry {
     @Override
     public Result expire(ContainerRef container, ByRule rule, List<Due> versions) throws ObjectStoreException {
         Result result = Result.NONE;
-        for (int from = 0; from < versions.size(); from += AT_ONCE) {
-            List<Expiring> some = versions.subList(from, Math.min(versions.size(), from + AT_ONCE)).stream()
+        for (int from = 0; from < versions.size(); from += BATCH_SIZE) {
+            List<Expiring> batch = versions.subList(from, Math.min(versions.size(), from + BATCH_SIZE)).stream()
                     .map(due -> new Expiring(due, new VersionId(router.newOperation().value()))).toList();
-            var outcome = (Outcome.Expired) router.propose(new ExpireVersions(container, rule, KEPT, some)).applied();
+            var outcome = (Outcome.Expired) router.propose(new ExpireVersions(container, rule, UNDELETE_PERIOD, batch)).applied();
             result = result.plus(new Result(outcome.expired(), outcome.waiting()));
         }
         return result;
@@ -47,9 +47,9 @@ final class DirectoryExpiry implements Expiry {
     @Override
     public OptionalLong retain(ContainerRef container, List<Retaining> versions) throws ObjectStoreException {
         long locked = 0;
-        for (int from = 0; from < versions.size(); from += AT_ONCE) {
+        for (int from = 0; from < versions.size(); from += BATCH_SIZE) {
             Outcome outcome = router.propose(new TieringCommand.RetainVersions(container,
-                    versions.subList(from, Math.min(versions.size(), from + AT_ONCE))));
+                    versions.subList(from, Math.min(versions.size(), from + BATCH_SIZE))));
             if (outcome instanceof Outcome.Refused(Refusal.NotLocking _)) {
                 return OptionalLong.empty();
             }
@@ -59,44 +59,44 @@ final class DirectoryExpiry implements Expiry {
     }
 
     @Override
-    public List<Expired> expired(ContainerRef container, String prefix, Optional<Position> after, int limit)
+    public List<Expired> listExpired(ContainerRef container, String prefix, Optional<Position> after, int limit)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.expired(prefix, after, limit));
     }
 
     @Override
-    public List<VersionId> bringBack(ContainerRef container, List<VersionId> versions, Instant stays)
+    public List<VersionId> undelete(ContainerRef container, List<VersionId> versions, Instant stays)
             throws ObjectStoreException {
         List<VersionId> back = new ArrayList<>();
-        for (int from = 0; from < versions.size(); from += AT_ONCE) {
-            List<VersionId> some = versions.subList(from, Math.min(versions.size(), from + AT_ONCE));
-            back.addAll(((Outcome.BroughtBack) router.propose(new BringBack(container, some, stays)).applied())
+        for (int from = 0; from < versions.size(); from += BATCH_SIZE) {
+            List<VersionId> batch = versions.subList(from, Math.min(versions.size(), from + BATCH_SIZE));
+            back.addAll(((Outcome.BroughtBack) router.propose(new BringBack(container, batch, stays)).applied())
                     .versions());
         }
         return back;
     }
 
     @Override
-    public Aside aside(ContainerRef container) throws ObjectStoreException {
+    public Aside softDeletedUsage(ContainerRef container) throws ObjectStoreException {
         return router.read(container, ContainerReads::aside);
     }
 
     @Override
-    public void drop(ContainerRef container, List<VersionId> versions) throws ObjectStoreException {
-        for (int from = 0; from < versions.size(); from += AT_ONCE) {
-            List<VersionId> some = versions.subList(from, Math.min(versions.size(), from + AT_ONCE));
-            Outcome.Applied _ = router.propose(new DropExpired(container, some, router.settings().graces())).applied();
+    public void purge(ContainerRef container, List<VersionId> versions) throws ObjectStoreException {
+        for (int from = 0; from < versions.size(); from += BATCH_SIZE) {
+            List<VersionId> batch = versions.subList(from, Math.min(versions.size(), from + BATCH_SIZE));
+            Outcome.Applied _ = router.propose(new DropExpired(container, batch, router.settings().graces())).applied();
         }
     }
 
     @Override
-    public List<Held> held(ContainerRef container) throws ObjectStoreException {
+    public List<Held> brakedPolicies(ContainerRef container) throws ObjectStoreException {
         return router.read(container, reads -> reads.held());
     }
 
     @Override
-    public List<Held> allow(ContainerRef container, Duration time) throws ObjectStoreException {
-        List<Held> held = held(container);
+    public List<Held> releaseBrake(ContainerRef container, Duration time) throws ObjectStoreException {
+        List<Held> held = brakedPolicies(container);
         if (!held.isEmpty()) {
             Outcome.Applied _ = router.propose(new AllowExpiry(container, time)).applied();
         }

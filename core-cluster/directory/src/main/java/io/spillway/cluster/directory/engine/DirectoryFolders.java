@@ -17,21 +17,21 @@ import io.spillway.policy.fact.Folder;
 /** Drives {@link FolderScan}. Each commit of a move asks for its folder again, so the sums of large folders are cached briefly. */
 final class DirectoryFolders {
     /** A smaller folder is added up faster than a commit syncs. */
-    private static final int LARGE = 1_000;
+    private static final int MIN_OBJECTS_TO_CACHE = 1_000;
     /** Fifty times what it takes to add an object up, which keeps the scans of one folder at 2% of a core. */
-    private static final Duration CACHED_PER_OBJECT = Duration.ofNanos(20_000);
+    private static final Duration TTL_PER_OBJECT = Duration.ofNanos(20_000);
     /** Access times reach the directory with the same delay. */
-    private static final Duration LONGEST = Duration.ofMinutes(1);
+    private static final Duration MAX_TTL = Duration.ofMinutes(1);
     /** This exceeds the number of folders that move concurrently. */
-    private static final int MOST_CACHED = 256;
+    private static final int MAX_CACHE_ENTRIES = 256;
 
     private final DirectoryRouter router;
-    private final Map<Name, Cached> cache = new ConcurrentHashMap<>();
+    private final Map<CacheKey, CachedFolder> cache = new ConcurrentHashMap<>();
 
-    private record Name(ContainerRef container, String prefix, Folder.Query query) {}
+    private record CacheKey(ContainerRef container, String prefix, Folder.Query query) {}
 
-    private record Cached(Folder folder, long until) {
-        boolean isOver() {
+    private record CachedFolder(Folder folder, long until) {
+        boolean isExpired() {
             return System.nanoTime() - until > 0;
         }
     }
@@ -42,18 +42,18 @@ final class DirectoryFolders {
 
     List<Folder> sum(ContainerRef container, List<String> prefixes, Folder.Query query)
             throws ObjectStoreException {
-        cache.values().removeIf(Cached::isOver);
+        cache.values().removeIf(CachedFolder::isExpired);
         List<Folder> folders = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         for (String prefix : prefixes) {
-            Optional.ofNullable(cache.get(new Name(container, prefix, query)))
+            Optional.ofNullable(cache.get(new CacheKey(container, prefix, query)))
                     .ifPresentOrElse(cached -> folders.add(cached.folder()), () -> missing.add(prefix));
         }
         for (FolderScan.Sum sum : scan(container, missing, query)) {
             folders.add(sum.folder());
-            if (sum.objects() >= LARGE && cache.size() < MOST_CACHED) {
-                cache.put(new Name(container, sum.folder().prefix(), query), new Cached(sum.folder(),
-                        System.nanoTime() + Math.min(LONGEST.toNanos(), CACHED_PER_OBJECT.toNanos() * sum.objects())));
+            if (sum.objects() >= MIN_OBJECTS_TO_CACHE && cache.size() < MAX_CACHE_ENTRIES) {
+                cache.put(new CacheKey(container, sum.folder().prefix(), query), new CachedFolder(sum.folder(),
+                        System.nanoTime() + Math.min(MAX_TTL.toNanos(), TTL_PER_OBJECT.toNanos() * sum.objects())));
             }
         }
         return folders;
@@ -75,7 +75,7 @@ final class DirectoryFolders {
     }
 
     List<String> prefixes(ContainerRef container, int depth, Optional<String> after) throws ObjectStoreException {
-        var step = new FolderScan.Prefixes(List.of(), Optional.of(after.map(FolderScan::behind).orElse("")));
+        var step = new FolderScan.Prefixes(List.of(), Optional.of(after.map(FolderScan::upperBound).orElse("")));
         while (step.found().isEmpty() && step.resume().isPresent()) {
             String from = step.resume().get();
             step = router.read(container, reads -> reads.folderPrefixes(depth, from));

@@ -22,7 +22,7 @@ import io.spillway.cluster.directory.UpkeepCommand.SettleGarbage;
 /** Garbage notes of the container files. */
 final class DirectoryGarbage implements Garbage {
     /** Limits the notes per command, so that each command fits in a log entry. */
-    private static final int SETTLED_AT_ONCE = 1000;
+    private static final int BATCH_SIZE = 1000;
 
     private final DirectoryRouter router;
 
@@ -32,38 +32,38 @@ final class DirectoryGarbage implements Garbage {
 
     @Override
     public List<ContainerRef> containersWithGarbage(Instant now, Optional<ContainerRef> after, int limit) {
-        return router.index().withGarbageDue(router.time().orLater(now), after, limit);
+        return router.index().withGarbageDue(router.time().nowOrLater(now), after, limit);
     }
 
     @Override
-    public List<GarbageNote> due(ContainerRef container, Instant now, Optional<GarbageNote> after, int limit)
+    public List<GarbageNote> dueNotes(ContainerRef container, Instant now, Optional<GarbageNote> after, int limit)
             throws ObjectStoreException {
-        return router.read(container, reads -> reads.garbage(router.time().orLater(now),
+        return router.read(container, reads -> reads.garbage(router.time().nowOrLater(now),
                 router.time().passedOrLater(now), after, limit));
     }
 
     @Override
-    public List<GarbageNote> remoteDue(ContainerRef container, Instant now, Optional<GarbageNote> after, int limit)
+    public List<GarbageNote> dueRemoteNotes(ContainerRef container, Instant now, Optional<GarbageNote> after, int limit)
             throws ObjectStoreException {
-        return router.read(container, reads -> reads.remoteGarbage(router.time().orLater(now),
+        return router.read(container, reads -> reads.remoteGarbage(router.time().nowOrLater(now),
                 router.time().passedOrLater(now), after, limit));
     }
 
     @Override
-    public Set<Long> giveUpShares(ContainerRef container, Collection<Long> notes, Instant deadUntil)
+    public Set<Long> releasePackReferences(ContainerRef container, Collection<Long> notes, Instant deadUntil)
             throws ObjectStoreException {
         Set<Long> last = new HashSet<>();
         List<Long> all = List.copyOf(notes);
-        for (int from = 0; from < all.size(); from += SETTLED_AT_ONCE) {
-            List<Long> some = all.subList(from, Math.min(all.size(), from + SETTLED_AT_ONCE));
-            last.addAll(((Outcome.LastShares) router.propose(new GiveUpShares(container, some, deadUntil)).applied())
+        for (int from = 0; from < all.size(); from += BATCH_SIZE) {
+            List<Long> batch = all.subList(from, Math.min(all.size(), from + BATCH_SIZE));
+            last.addAll(((Outcome.LastShares) router.propose(new GiveUpShares(container, batch, deadUntil)).applied())
                     .notes());
         }
         return last;
     }
 
     @Override
-    public Optional<Worn> worn(ContainerRef container, RemoteObject pack) throws ObjectStoreException {
+    public Optional<Worn> packUtilisation(ContainerRef container, RemoteObject pack) throws ObjectStoreException {
         return router.read(container, reads -> reads.worn(pack));
     }
 
@@ -73,11 +73,11 @@ final class DirectoryGarbage implements Garbage {
     }
 
     @Override
-    public void settle(ContainerRef container, Collection<Long> notes) throws ObjectStoreException {
+    public void removeNotes(ContainerRef container, Collection<Long> notes) throws ObjectStoreException {
         List<Long> all = new ArrayList<>(notes);
-        for (int from = 0; from < all.size(); from += SETTLED_AT_ONCE) {
-            List<Long> some = all.subList(from, Math.min(all.size(), from + SETTLED_AT_ONCE));
-            Outcome.Applied _ = router.propose(new SettleGarbage(container, some)).applied();
+        for (int from = 0; from < all.size(); from += BATCH_SIZE) {
+            List<Long> batch = all.subList(from, Math.min(all.size(), from + BATCH_SIZE));
+            Outcome.Applied _ = router.propose(new SettleGarbage(container, batch)).applied();
         }
     }
 

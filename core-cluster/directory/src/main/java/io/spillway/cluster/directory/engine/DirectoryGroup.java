@@ -46,11 +46,11 @@ final class DirectoryGroup implements AutoCloseable {
     static final Duration RETRY_AFTER = Duration.ofSeconds(5);
     private static final long RETRY_PAUSE_MILLIS = 20;
     /** Longer than a leader election takes. */
-    private static final Duration MOMENT = Duration.ofSeconds(2);
-    private static final Duration CATCHING_UP = Duration.ofSeconds(5);
+    private static final Duration CURRENT_CHECK_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(5);
 
     /** Exceeds the number of registry changes between any two replacements of the files. */
-    private static final long MANY = 1L << 40;
+    private static final long CHANGES_PER_GENERATION = 1L << 40;
 
     private final DirectorySettings settings;
     /** Where a group other than the root takes the format level and the time from, so that neither jumps when a bucket moves. */
@@ -58,13 +58,13 @@ final class DirectoryGroup implements AutoCloseable {
     private final Clock clock;
     private final LongSupplier ticks;
     private final RandomGenerator random;
-    private final DirectoryRoom room;
+    private final DirectoryDiskSpace diskSpace;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final CatchUp catchUp = new CatchUp(this);
     private final FileRepairs repairs = new FileRepairs(this);
     private volatile Optional<OtherMembers> others;
     private volatile Running running;
-    private volatile @Nullable Instant standsSince;
+    private volatile @Nullable Instant blockedSince;
     private final ReadBarrier barrier = new ReadBarrier(() -> others.flatMap(all -> all.readIndex(running.log)));
 
     /** The open log and files. They are reopened after another member's files have been copied. */
@@ -77,21 +77,21 @@ final class DirectoryGroup implements AutoCloseable {
         this.settings = settings;
         this.root = root;
         // The first invitation was interrupted, so the log is still a single-node log.
-        Optional<OtherMembers> unfinished = ReplicatedLog.isOfOneNode(settings.folder().resolve("raft"))
+        Optional<OtherMembers> unfinished = ReplicatedLog.isSingleNode(settings.folder().resolve("raft"))
                 ? member
                 : Optional.empty();
         this.others = unfinished.isPresent() ? Optional.empty() : member;
         this.clock = clock;
         this.ticks = ticks;
         this.random = random;
-        this.room = new DirectoryRoom(settings);
-        room.requireForStart();
+        this.diskSpace = new DirectoryDiskSpace(settings);
+        diskSpace.requireForStart();
         synchronized (this) {
             // A catch-up copy may start at once and replace the open files.
             this.running = start();
         }
         if (unfinished.isPresent()) {
-            found(unfinished.get());
+            bootstrap(unfinished.get());
         }
     }
 
@@ -99,10 +99,10 @@ final class DirectoryGroup implements AutoCloseable {
     static DirectoryGroup open(DirectorySettings settings, Optional<OtherMembers> member, Optional<RootView> root,
             Clock clock,
             LongSupplier ticks, RandomGenerator random) throws IOException {
-        DirectoryCopy.finish(settings.folder());
+        DirectoryCopy.finishInstall(settings.folder());
         Files.createDirectories(settings.folder());
         DirectoryGroup group = new DirectoryGroup(settings, member, root, clock, ticks, random);
-        group.time().apart().ifPresent(wrong -> LOG.warn(wrong.message()));
+        group.time().clockSkewWarning().ifPresent(wrong -> LOG.warn(wrong.message()));
         return group;
     }
 
@@ -116,13 +116,13 @@ final class DirectoryGroup implements AutoCloseable {
                     return true;
                 });
             }
-            GroupApplier applier = new GroupApplier(files, room, repairs, FileWorkers.of(settings));
+            GroupApplier applier = new GroupApplier(files, diskSpace, repairs, FileWorkers.of(settings));
             ReplicatedLog log = ReplicatedLog.open(settings.folder().resolve("raft"), settings.log(), applier,
                     others.<Membership>map(all -> all.self().membership()).orElseGet(Membership.Alone::new),
-                    catchUp::fallenBehind);
-            applier.replayed();
-            GroupTime time = new GroupTime(clock, ticks, applier::time, files.index().passed());
-            Flusher flusher = new Flusher(files, room, applier, log, time, settings);
+                    catchUp::onFallenBehind);
+            applier.finishReplay();
+            GroupTime time = new GroupTime(clock, ticks, applier::time, files.index().safeTime());
+            Flusher flusher = new Flusher(files, diskSpace, applier, log, time, settings);
             flusher.start();
             return new Running(files, applier, log, flusher, time);
         } catch (IOException | RuntimeException e) {
@@ -180,8 +180,8 @@ final class DirectoryGroup implements AutoCloseable {
         return running.flusher;
     }
 
-    DirectoryRoom room() {
-        return room;
+    DirectoryDiskSpace diskSpace() {
+        return diskSpace;
     }
 
     GroupTime time() {
@@ -199,7 +199,7 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     long registryChanges() {
-        return others.isEmpty() ? 0 : 1 + catchUp.opening() * MANY + running.applier.registryChanges();
+        return others.isEmpty() ? 0 : 1 + catchUp.fileGeneration() * CHANGES_PER_GENERATION + running.applier.registryChanges();
     }
 
     /** Returns all members, or none on a single node. */
@@ -230,13 +230,13 @@ final class DirectoryGroup implements AutoCloseable {
         handOver(_ -> true);
     }
 
-    void handOver(Predicate<ReplicatedLog.Peer> suits) {
-        running.log.handOver(suits);
+    void handOver(Predicate<ReplicatedLog.Peer> eligible) {
+        running.log.handOver(eligible);
     }
 
     /** Returns a time-ordered ID, so that the operations of one entry are adjacent in the deduplication index. */
     OperationId newOperation() {
-        return new OperationId(HexId.inOrderOfTime(clock.millis(), random));
+        return new OperationId(HexId.timeOrdered(clock.millis(), random));
     }
 
     /** Waits until this node has applied everything that any node acknowledged before this call. */
@@ -250,7 +250,7 @@ final class DirectoryGroup implements AutoCloseable {
             return;
         }
         try {
-            running.log.awaitCurrent(CATCHING_UP);
+            running.log.awaitCurrent(CATCH_UP_TIMEOUT);
         } catch (ProposalOutcomeUnknown e) {
             throw new ObjectStoreException.Unavailable(String.valueOf(e.getMessage()), RETRY_AFTER, e);
         }
@@ -263,7 +263,7 @@ final class DirectoryGroup implements AutoCloseable {
 
     boolean isCurrent() {
         try {
-            running.log.awaitCurrent(MOMENT);
+            running.log.awaitCurrent(CURRENT_CHECK_TIMEOUT);
             return true;
         } catch (ProposalOutcomeUnknown _) {
             return false;
@@ -271,9 +271,9 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     /** Waits until an entry has been applied here. */
-    boolean awaitApplied(long index, Duration patience) {
+    boolean awaitApplied(long index, Duration timeout) {
         try {
-            running.applier.awaitBehind(index - 1, patience);
+            running.applier.awaitAppliedAfter(index - 1, timeout);
             return running.applier.applied().index() >= index;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -286,28 +286,28 @@ final class DirectoryGroup implements AutoCloseable {
      *
      * @throws IOException if the log cannot be opened at that address; the node then becomes a member at its next start
      */
-    synchronized void found(OtherMembers group) throws IOException {
+    synchronized void bootstrap(OtherMembers group) throws IOException {
         GroupMember member = group.self();
         if (others.isPresent()) {
             throw new IllegalStateException("this node is a member already");
         }
         Running alone = running;
         alone.flusher.close();
-        alone.log.end();
-        alone.log.durableUpTo(alone.flusher.flush());
+        alone.log.stopProposals();
+        alone.log.markDurable(alone.flusher.flush());
         // Raft's internal entries may follow the last operation.
         LogPosition durable = alone.log.durable();
         alone.log.close();
         Path raft = settings.folder().resolve("raft");
-        ReplicatedLog.found(raft, durable, member.membership());
+        ReplicatedLog.bootstrap(raft, durable, member.membership());
         others = Optional.of(group);
         // The files stay open, so reads continue.
         ReplicatedLog log = ReplicatedLog.open(raft, settings.log(), alone.applier, member.membership(),
-                catchUp::fallenBehind);
-        Flusher flusher = new Flusher(alone.files, room, alone.applier, log, alone.time, settings);
+                catchUp::onFallenBehind);
+        Flusher flusher = new Flusher(alone.files, diskSpace, alone.applier, log, alone.time, settings);
         flusher.start();
         running = new Running(alone.files, alone.applier, log, flusher, alone.time);
-        catchUp.awaitOthers(() -> false);
+        catchUp.awaitQuorum(() -> false);
     }
 
     CatchUp catchUp() {
@@ -338,7 +338,7 @@ final class DirectoryGroup implements AutoCloseable {
         boolean leads = leads();
         List<GroupMap.Replica> members = members().stream().map(GroupMember::replica).toList();
         return new GroupSurvey.Status(name(), term(), appliedIndex(), leads,
-                fit && !catchUp.isCopying() && applier().heldFrom() == Long.MAX_VALUE && log().takesProposals(),
+                fit && !catchUp.isCopying() && applier().firstSkippedIndex() == Long.MAX_VALUE && log().acceptsProposals(),
                 leads && log().hasStableMembers() ? members : List.of());
     }
 
@@ -356,13 +356,13 @@ final class DirectoryGroup implements AutoCloseable {
     }
 
     /** Returns why the group rejects writes, or empty if it accepts them. */
-    Optional<ContainerFiles.Damage> standstill() {
-        Optional<String> why = running.log.takesProposals()
-                ? room.refusalOfGrowth().map(Refusal.NoRoom::reason)
+    Optional<ContainerFiles.Damage> writeBlocker() {
+        Optional<String> why = running.log.acceptsProposals()
+                ? diskSpace.refusalOfGrowth().map(Refusal.NoRoom::reason)
                 : Optional.of(
                         "the Raft log has stopped; see the node's log for the cause, repair the disk, then restart");
-        Instant since = why.isEmpty() ? null : Objects.requireNonNullElseGet(standsSince, clock::instant);
-        standsSince = since;
+        Instant since = why.isEmpty() ? null : Objects.requireNonNullElseGet(blockedSince, clock::instant);
+        blockedSince = since;
         return why.map(reason -> new ContainerFiles.Damage("it accepts no writes: " + reason,
                 Objects.requireNonNull(since, "set with the reason"), 1));
     }
@@ -389,7 +389,7 @@ final class DirectoryGroup implements AutoCloseable {
         Running open = running;
         open.flusher.close();
         try {
-            open.log.durableUpTo(open.flusher.flush());
+            open.log.markDurable(open.flusher.flush());
         } catch (IOException | VolumeFailedException e) {
             LOG.warn("the metadata files could not be flushed; the next start applies the log's last entries again",
                     e);

@@ -75,45 +75,45 @@ public final class DirectoryHistory implements History, ProtectionQueue {
         return ((Outcome.RolledBack) apply(new HistoryCommand.RollBack(bucket, moment, position, keys.stream()
                 .map(key -> new HistoryCommand.RollBack.Key(key,
                         VersionId.next(router.clock().millis(), ThreadLocalRandom.current())))
-                .toList(), Optional.of(job).filter(_ -> hasNotes())))).steps();
+                .toList(), Optional.of(job).filter(_ -> supportsHistoryNotes())))).steps();
     }
 
-    private boolean hasNotes() {
+    private boolean supportsHistoryNotes() {
         return router.level().isAtLeast(FormatLevel.V26);
     }
 
     @Override
     public Changed changedBy(ContainerRef bucket, String job, long position) throws ObjectStoreException {
-        return hasNotes() ? router.read(bucket, reads -> reads.changedByRollback(job, position)) : Changed.NONE;
+        return supportsHistoryNotes() ? router.read(bucket, reads -> reads.changedByRollback(job, position)) : Changed.NONE;
     }
 
     @Override
     public void correctTimes(ContainerRef bucket) throws ObjectStoreException {
-        if (hasNotes() && router.read(bucket, reads -> reads.isHistoryAhead(router.time().commitTime()))) {
+        if (supportsHistoryNotes() && router.read(bucket, reads -> reads.isHistoryAhead(router.time().commitTime()))) {
             apply(new HistoryCommand.CorrectHistoryTimes(bucket));
         }
     }
 
     @Override
-    public Optional<Uncertain> uncertainty(ContainerRef bucket, Instant moment) throws ObjectStoreException {
-        List<ClockFault> faults = hasNotes() ? router.read(bucket, ContainerReads::clockFaults) : List.of();
+    public Optional<UncertainPeriod> findUncertainPeriod(ContainerRef bucket, Instant moment) throws ObjectStoreException {
+        List<ClockFault> faults = supportsHistoryNotes() ? router.read(bucket, ContainerReads::clockFaults) : List.of();
         return faults.stream().filter(fault -> fault.obscures(moment.toEpochMilli())).findFirst()
-                .map(fault -> new Uncertain(Instant.ofEpochMilli(fault.earliest() - 1),
+                .map(fault -> new UncertainPeriod(Instant.ofEpochMilli(fault.earliest() - 1),
                         Instant.ofEpochMilli(fault.latest())));
     }
 
     @Override
     public Optional<Waves> waves(ContainerRef bucket) throws ObjectStoreException {
-        return hasNotes() ? Optional.of(router.read(bucket, ContainerReads::waves)) : Optional.empty();
+        return supportsHistoryNotes() ? Optional.of(router.read(bucket, ContainerReads::waves)) : Optional.empty();
     }
 
     @Override
-    public void noteWave(ContainerRef bucket, OpenWave wave) throws ObjectStoreException {
+    public void recordWave(ContainerRef bucket, OpenWave wave) throws ObjectStoreException {
         apply(new HistoryCommand.NoteWave(bucket, wave));
     }
 
     @Override
-    public void settleWave(ContainerRef bucket) throws ObjectStoreException {
+    public void dismissWave(ContainerRef bucket) throws ObjectStoreException {
         apply(new HistoryCommand.SettleWave(bucket));
     }
 
@@ -136,8 +136,8 @@ public final class DirectoryHistory implements History, ProtectionQueue {
     }
 
     @Override
-    public List<Candidates.ContainerEntry> deleted() {
-        return new DirectoryCandidates(router).deleted();
+    public List<Candidates.ContainerEntry> deletedBuckets() {
+        return new DirectoryCandidates(router).deletedContainers();
     }
 
     @Override
@@ -146,25 +146,25 @@ public final class DirectoryHistory implements History, ProtectionQueue {
     }
 
     @Override
-    public void seed(ContainerRef bucket) throws ObjectStoreException {
+    public void queueExistingVersions(ContainerRef bucket) throws ObjectStoreException {
         apply(new HistoryCommand.SeedProtection(bucket));
     }
 
     @Override
-    public List<Queued> page(ContainerRef bucket, Standing standing, Instant from, Optional<VersionId> after, int limit)
+    public List<Queued> listQueued(ContainerRef bucket, Standing standing, Instant from, Optional<VersionId> after, int limit)
             throws ObjectStoreException {
         return router.read(bucket, reads -> reads.unprotected(standing, from, after, limit));
     }
 
     @Override
-    public void mark(ContainerRef bucket, List<VersionId> versions, Standing standing) throws ObjectStoreException {
+    public void setStanding(ContainerRef bucket, List<VersionId> versions, Standing standing) throws ObjectStoreException {
         if (!versions.isEmpty()) {
             apply(new HistoryCommand.MarkUnprotected(bucket, versions, standing));
         }
     }
 
     @Override
-    public void publish(ContainerRef bucket, Progress before, Instant time) throws ObjectStoreException {
+    public void publishRecoveryPoint(ContainerRef bucket, Progress before, Instant time) throws ObjectStoreException {
         if (!before.seeding() && before.oldest().filter(Instant.EPOCH::equals).isEmpty()) {
             apply(new HistoryCommand.PublishRecoveryPoint(bucket,
                     before.oldest().map(oldest -> oldest.minusMillis(1)).filter(time::isAfter).orElse(time),
@@ -173,17 +173,17 @@ public final class DirectoryHistory implements History, ProtectionQueue {
     }
 
     @Override
-    public Optional<Batch> unreleased(ContainerRef bucket, Instant before) throws ObjectStoreException {
+    public Optional<Batch> oldestUnreleasedBatch(ContainerRef bucket, Instant before) throws ObjectStoreException {
         return router.read(bucket, reads -> reads.unreleased(before));
     }
 
     @Override
-    public void released(ContainerRef bucket, long batch) throws ObjectStoreException {
+    public void markReleased(ContainerRef bucket, long batch) throws ObjectStoreException {
         apply(new HistoryCommand.NoteReleased(bucket, batch));
     }
 
     @Override
-    public void dropCopies(ContainerRef bucket, List<Generation> versions) throws ObjectStoreException {
+    public void dropProtectionCopies(ContainerRef bucket, List<Generation> versions) throws ObjectStoreException {
         for (int from = 0; from < versions.size(); from += MAX_KEYS) {
             apply(new HistoryCommand.DropCopies(bucket,
                     versions.subList(from, Math.min(versions.size(), from + MAX_KEYS)),

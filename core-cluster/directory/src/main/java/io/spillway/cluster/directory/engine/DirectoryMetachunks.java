@@ -15,7 +15,7 @@ import io.spillway.cluster.api.transition.Metachunks;
 /** Reads the metachunks of versions for the tiering engine. */
 final class DirectoryMetachunks implements Metachunks {
     /** Keeps each read transaction short. */
-    private static final int PAGE = 512;
+    private static final int PAGE_SIZE = 512;
 
     private final DirectoryRouter router;
 
@@ -35,7 +35,7 @@ final class DirectoryMetachunks implements Metachunks {
     public Map<Generation, RemoteCopy> remoteCopies(ContainerRef container, List<Generation> versions)
             throws ObjectStoreException {
         Map<Generation, RemoteCopy> copies = new LinkedHashMap<>();
-        for (List<Generation> page : versions.stream().gather(Gatherers.windowFixed(PAGE)).toList()) {
+        for (List<Generation> page : versions.stream().gather(Gatherers.windowFixed(PAGE_SIZE)).toList()) {
             var rows = router.read(container, reads -> reads.only(page.stream().map(Generation::version).toList()))
                     .iterator();
             page.forEach(version -> rows.next().flatMap(row -> row.location().remoteCopy())

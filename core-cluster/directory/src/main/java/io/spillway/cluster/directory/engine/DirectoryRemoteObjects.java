@@ -25,7 +25,7 @@ import io.spillway.cluster.directory.container.PackedWalk;
 /** Stores remote objects and their verification results in the container files. */
 final class DirectoryRemoteObjects implements RemoteObjects {
     /** Keeps each command small enough for a log entry. */
-    private static final int NOTED_AT_ONCE = 500;
+    private static final int BATCH_SIZE = 500;
 
     private final DirectoryRouter router;
 
@@ -39,7 +39,7 @@ final class DirectoryRemoteObjects implements RemoteObjects {
     }
 
     @Override
-    public List<Held> doubtful(ContainerRef container, long after, int limit) throws ObjectStoreException {
+    public List<Held> listFailedVerification(ContainerRef container, long after, int limit) throws ObjectStoreException {
         return router.read(container, reads -> reads.doubtful(after, limit));
     }
 
@@ -49,7 +49,7 @@ final class DirectoryRemoteObjects implements RemoteObjects {
     }
 
     @Override
-    public Optional<Held> holding(ContainerRef container, VersionId version) throws ObjectStoreException {
+    public Optional<Held> findByVersion(ContainerRef container, VersionId version) throws ObjectStoreException {
         return router.read(container, reads -> reads.remoteObject(version));
     }
 
@@ -70,9 +70,9 @@ final class DirectoryRemoteObjects implements RemoteObjects {
     }
 
     @Override
-    public void note(ContainerRef container, List<Note> notes) throws ObjectStoreException {
-        for (int from = 0; from < notes.size(); from += NOTED_AT_ONCE) {
-            var some = notes.subList(from, Math.min(notes.size(), from + NOTED_AT_ONCE));
+    public void saveVerifications(ContainerRef container, List<Note> notes) throws ObjectStoreException {
+        for (int from = 0; from < notes.size(); from += BATCH_SIZE) {
+            var some = notes.subList(from, Math.min(notes.size(), from + BATCH_SIZE));
             Outcome.Applied _ = router.propose(new NoteProofs(container, some)).applied();
         }
     }
@@ -85,7 +85,7 @@ final class DirectoryRemoteObjects implements RemoteObjects {
     }
 
     @Override
-    public RetainedWalk retained(ContainerRef container) {
+    public RetainedWalk scanRetained(ContainerRef container) {
         LockedWalk walk = new LockedWalk(router.time().now(), router.time().passed());
         return () -> walk.isOver()
                 ? Optional.empty()

@@ -102,12 +102,12 @@ final class DirectoryRouter {
     }
 
     OperationId newOperation() {
-        return new OperationId(HexId.inOrderOfTime(clock.millis(), random));
+        return new OperationId(HexId.timeOrdered(clock.millis(), random));
     }
 
-    boolean takesInline() {
+    boolean acceptsInline() {
         for (DirectoryGroup replica : hosted.all().values()) {
-            if (!replica.room().forBytes()) {
+            if (!replica.diskSpace().hasSpaceForInline()) {
                 return false;
             }
         }
@@ -118,12 +118,12 @@ final class DirectoryRouter {
         return hosted.replica(group).filter(DirectoryGroup::leads).isPresent();
     }
 
-    boolean lists(int group) {
+    boolean isInScope(int group) {
         return scope == Scope.ALL || !root.map().exists() || leads(group);
     }
 
-    boolean lists(ContainerRef bucket) {
-        return scope == Scope.ALL || lists(root.home(bucket).group());
+    boolean isInScope(ContainerRef bucket) {
+        return scope == Scope.ALL || isInScope(root.home(bucket).group());
     }
 
     /** Fills a page with the items in scope. The source returns the page after an item. */
@@ -134,7 +134,7 @@ final class DirectoryRouter {
         }
         List<T> page = new ArrayList<>();
         while (!next.isEmpty()) {
-            next.stream().filter(item -> lists(bucket.apply(item))).limit(limit - page.size()).forEach(page::add);
+            next.stream().filter(item -> isInScope(bucket.apply(item))).limit(limit - page.size()).forEach(page::add);
             next = page.size() < limit ? source.apply(Optional.of(next.getLast())) : List.of();
         }
         return page;
@@ -145,22 +145,22 @@ final class DirectoryRouter {
     }
 
     WorkQueries index() {
-        return only().<WorkQueries>map(group -> group.files().index()).orElseGet(() -> new MergedWork(this));
+        return soleGroup().<WorkQueries>map(group -> group.files().index()).orElseGet(() -> new MergedWork(this));
     }
 
     /** The root's replica, while the cluster has no group map. */
-    Optional<DirectoryGroup> only() {
+    Optional<DirectoryGroup> soleGroup() {
         return root.replica().filter(replica -> !replica.files().namespace().groups().map().exists());
     }
 
     /** The replica on this node that takes a group's requests. */
-    Optional<DirectoryGroup> local(int group) {
+    Optional<DirectoryGroup> localReplica(int group) {
         return group == GroupMap.ROOT ? root.replica() : hosted.replica(group).filter(DirectoryGroup::leads);
     }
 
     /** Proposes one of the appliance's own commands, and waits until its effect is visible on this node. */
     Outcome propose(Command command) {
-        Outcome outcome = propose(newOperation(), Origin.APPLIANCE, command, Directory.PATIENCE);
+        Outcome outcome = propose(newOperation(), Origin.APPLIANCE, command, Directory.PROPOSAL_TIMEOUT);
         if (!root.leads() && root.replica().isPresent() && home(command).group() == GroupMap.ROOT) {
             boolean _ = root.catchUp();
         }
@@ -174,7 +174,7 @@ final class DirectoryRouter {
     /** Proposes what only the root's leader of this term may decide. */
     Outcome proposeHere(long term, Command command) {
         return new RoutedProposal(this, newOperation(), Origin.APPLIANCE, command, OptionalLong.of(term))
-                .send(Directory.PATIENCE);
+                .send(Directory.PROPOSAL_TIMEOUT);
     }
 
     BucketHome home(Command command) {
@@ -182,7 +182,7 @@ final class DirectoryRouter {
     }
 
     /** Finds a bucket for a request. What the request reads afterwards includes everything that was acknowledged before. */
-    Optional<ContainerEntry> enter(ContainerName name, ReadBarrier.Scope reads) throws ObjectStoreException {
+    Optional<ContainerEntry> resolveBucket(ContainerName name, ReadBarrier.Scope reads) throws ObjectStoreException {
         if (root.hasLease()) {
             Optional<ContainerEntry> cached = find(name).filter(entry -> !readsLocally(entry.ref()));
             try {
@@ -221,7 +221,7 @@ final class DirectoryRouter {
         return route(bucket, file -> file, group -> remoteSettings.fetch(group, bucket));
     }
 
-    /** Reads a setting as of the last {@link #enter}, or later. */
+    /** Reads a setting as of the last {@link #resolveBucket}, or later. */
     <T> T setting(ContainerRef bucket, Function<ContainerSettings, T> setting) throws ObjectStoreException {
         return route(bucket, setting::apply, group -> setting.apply(remoteSettings.recent(group, bucket)));
     }
@@ -244,16 +244,16 @@ final class DirectoryRouter {
     }
 
     /** Works on a bucket's file. A node that does not lead the bucket's group fetches a whole snapshot for that. */
-    <T> T use(ContainerRef bucket, Function<ContainerFile, T> work) throws ObjectStoreException {
+    <T> T withFile(ContainerRef bucket, Function<ContainerFile, T> work) throws ObjectStoreException {
         return route(bucket, work, group -> {
-            Path snapshot = FileTransfer.scratch(hosted.scratch());
+            Path snapshot = FileTransfer.newScratchFile(hosted.scratch());
             try {
                 RemoteGroup remote = root.remote(group);
                 ContainerSettings _ = remoteSettings.fetch(group, bucket);
                 remote.sources(() -> true).fetch(bucket.value(), remote.leader().applied(), OptionalLong.empty(),
                         snapshot);
                 try (ContainerFile file = ContainerFile.open(snapshot, bucket)) {
-                    if (!file.handoff().serves()) {
+                    if (!file.handoff().isServing()) {
                         throw new RefusedCall(RefusedCall.GONE, "the bucket is moving to another group");
                     }
                     return work.apply(file);
@@ -270,16 +270,16 @@ final class DirectoryRouter {
 
     private <T> T route(ContainerRef bucket, Function<ContainerFile, T> here, RemoteRead<T> there)
             throws ObjectStoreException {
-        Optional<DirectoryGroup> only = only();
+        Optional<DirectoryGroup> only = soleGroup();
         if (only.isPresent()) {
-            return only.get().buckets().use(bucket, here);
+            return only.get().buckets().withFile(bucket, here);
         }
         long deadline = System.nanoTime() + RemoteGroup.DOWN_AFTER.toNanos();
         while (true) {
             int group = root.home(bucket).group();
             IOException failure;
             try {
-                Optional<DirectoryGroup> local = local(group);
+                Optional<DirectoryGroup> local = localReplica(group);
                 if (local.isPresent() && group != GroupMap.ROOT) {
                     local.get().confirmLeadership();
                 }
@@ -297,7 +297,7 @@ final class DirectoryRouter {
                 throw new ObjectStoreException.Unavailable("bucket " + bucket + " is no longer there",
                         RemoteGroup.DOWN_AFTER);
             }
-            if (CopySources.isRefusal(failure, RefusedCall.FAILED)
+            if (CopySources.isRefusal(failure, RefusedCall.INTERNAL_ERROR)
                     || CopySources.isRefusal(failure, RefusedCall.FORBIDDEN) || root.remote(group).isDown()
                     || System.nanoTime() - deadline > 0 || !DirectoryGroup.pause()) {
                 throw new ObjectStoreException.Unavailable(String.valueOf(failure.getMessage()), RemoteGroup.DOWN_AFTER,

@@ -43,7 +43,7 @@ public final class DirectoryService implements NodeCall.Service {
     /** This lease duration is for holders on this node, which release their lease explicitly. */
     static final Duration UNTIL_RELEASED = Duration.ofDays(365);
     /** Larger than any encoded operation. */
-    private static final int LARGEST = 4 << 20;
+    private static final int MAX_REQUEST_BYTES = 4 << 20;
 
     private final DirectoryGroup group;
     private final ContainerCreation containers;
@@ -59,19 +59,19 @@ public final class DirectoryService implements NodeCall.Service {
     public void serve(NodeCall call) throws IOException {
         switch (call.path()) {
             case HOLD -> {
-                LogPosition _ = group.flusher().hold(holder(call), LEASE);
-                call.answer(200, group.members().stream().map(member -> GroupMember.addressOf(member) + "\n")
+                LogPosition _ = group.flusher().leaseLog(holder(call), LEASE);
+                call.respond(200, group.members().stream().map(member -> GroupMember.addressOf(member) + "\n")
                         .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
             }
             case RELEASE -> {
                 group.flusher().release(holder(call));
-                call.answer(200, new byte[0]);
+                call.respond(200, new byte[0]);
             }
             case INTACT -> {
                 requireApplied(call);
-                call.answer(200, FileRepairs.state(group, new ContainerRef(call.parameter("file").orElse(""))));
+                call.respond(200, FileRepairs.encodeLocalState(group, new ContainerRef(call.parameter("file").orElse(""))));
             }
-            case SNAPSHOT -> snapshot(call);
+            case SNAPSHOT -> sendSnapshot(call);
             default -> serveAsLeader(call);
         }
     }
@@ -85,42 +85,42 @@ public final class DirectoryService implements NodeCall.Service {
             throw new RefusedCall(RefusedCall.CONFLICT, "this node is not the leader");
         }
         switch (call.path()) {
-            case READ_INDEX -> call.answer(200, group.readIndex().encode());
+            case READ_INDEX -> call.respond(200, group.readIndex().encode());
             case PROPOSE -> {
                 Operation operation = operation(call);
-                call.answer(200, CommandCodec.encode(group.proposals().propose(operation.id(),
+                call.respond(200, CommandCodec.encode(group.proposals().propose(operation.id(),
                         operation.origin().orElse(Origin.APPLIANCE),
-                        operation.command(), patience(call))));
+                        operation.command(), requestedTimeout(call))));
             }
-            case CONTAINER -> call.answer(200, CommandCodec.encode(containers.begin(operation(call).command())));
+            case CONTAINER -> call.respond(200, CommandCodec.encode(containers.begin(operation(call).command())));
             case POSITION -> {
-                LogPosition applied = group.flusher().hold(holder(call), LEASE);
-                call.answer(200, ByteBuffer.allocate(3 * Long.BYTES).putLong(applied.term()).putLong(applied.index())
+                LogPosition applied = group.flusher().leaseLog(holder(call), LEASE);
+                call.respond(200, ByteBuffer.allocate(3 * Long.BYTES).putLong(applied.term()).putLong(applied.index())
                         .putLong(group.log().durable().index()).array());
             }
-            case COPY -> copy(call);
-            case FILE -> file(call);
+            case COPY -> sendFormat23Copy(call);
+            case FILE -> sendFormat23File(call);
             case JOIN -> join(call);
-            case MEMBER -> call.answer(200, Boolean.toString(groups.isListed(holder(call)))
+            case MEMBER -> call.respond(200, Boolean.toString(groups.isListed(holder(call)))
                     .getBytes(StandardCharsets.US_ASCII));
             default -> throw new RefusedCall(RefusedCall.NOT_FOUND, "the directory has no " + call.path());
         }
     }
 
     private static Operation operation(NodeCall call) throws IOException {
-        byte[] body = call.body().readNBytes(LARGEST);
+        byte[] body = call.body().readNBytes(MAX_REQUEST_BYTES);
         try {
             return CommandCodec.decodeOperation(body);
         } catch (RuntimeException e) {
-            throw new RefusedCall(RefusedCall.BAD, "this release cannot decode the operation: " + e.getMessage());
+            throw new RefusedCall(RefusedCall.BAD_REQUEST, "this release cannot decode the operation: " + e.getMessage());
         }
     }
 
-    private static Duration patience(NodeCall call) {
+    private static Duration requestedTimeout(NodeCall call) {
         return Duration.ofMillis(Long.parseLong(call.parameter("patience").orElse("1000")));
     }
 
-    private void snapshot(NodeCall call) throws IOException {
+    private void sendSnapshot(NodeCall call) throws IOException {
         requireApplied(call);
         String name = call.parameter("file").orElse("");
         Path folder = group.settings().folder();
@@ -131,14 +131,14 @@ public final class DirectoryService implements NodeCall.Service {
             case FileTransfer.NAMESPACE -> snapshot = files.namespace().logged()::copyTo;
             case FileTransfer.RESTORED -> {
                 if (!Files.exists(folder.resolve(name))) {
-                    throw lacks(name);
+                    throw missingFileError(name);
                 }
                 snapshot = (copy, _) -> Files.copy(folder.resolve(name), copy);
             }
             default -> {
                 ContainerRef ref = new ContainerRef(name);
                 if (Long.toString(appliedIndex(files, ref)).equals(call.parameter("have").orElse(""))) {
-                    call.answer(200, FileTransfer.unchanged());
+                    call.respond(200, FileTransfer.unchanged());
                     return;
                 }
                 snapshot = files.snapshot(ref);
@@ -146,50 +146,50 @@ public final class DirectoryService implements NodeCall.Service {
         }
         FileTransfer.send(name,
                 (copy, wanted) -> snapshot.writeTo(copy,
-                        () -> wanted.getAsBoolean() && group.room().refusalOfGrowth().isEmpty()),
-                folder, call.answer());
+                        () -> wanted.getAsBoolean() && group.diskSpace().refusalOfGrowth().isEmpty()),
+                folder, call.respond());
     }
 
     private long appliedIndex(GroupFiles files, ContainerRef ref) throws RefusedCall {
         // Opening a file that this member has yet to create would quarantine it.
         if (!files.containers().exists(ref)) {
-            throw lacks(ref.value());
+            throw missingFileError(ref.value());
         }
         try {
             return files.containers().use(ref, ContainerFile::appliedIndex);
         } catch (DamagedFileException _) {
-            throw lacks(ref.value());
+            throw missingFileError(ref.value());
         }
     }
 
     /** Only the leader reports a file as gone, because a follower may just be behind. */
-    private RefusedCall lacks(String name) {
+    private RefusedCall missingFileError(String name) {
         return new RefusedCall(group.leads() ? RefusedCall.GONE : RefusedCall.CONFLICT,
                 "the other node has no intact file " + name);
     }
 
     private void requireApplied(NodeCall call) throws RefusedCall {
         long applied = Long.parseLong(call.parameter("applied").orElse("0"));
-        if (group.appliedIndex() < applied && !group.awaitApplied(applied, patience(call))) {
+        if (group.appliedIndex() < applied && !group.awaitApplied(applied, requestedTimeout(call))) {
             throw new RefusedCall(RefusedCall.BUSY, "this node has not applied entry " + applied + " yet");
         }
     }
 
-    private void copy(NodeCall call) throws IOException {
+    private void sendFormat23Copy(NodeCall call) throws IOException {
         String holder = UUID.randomUUID().toString();
         Flusher flusher = group.flusher();
         try {
-            Format23Copy.send(group.settings().folder(), group.files(), flusher.hold(holder, UNTIL_RELEASED),
-                    call.answer());
+            Format23Copy.send(group.settings().folder(), group.files(), flusher.leaseLog(holder, UNTIL_RELEASED),
+                    call.respond());
         } finally {
-            LogPosition _ = flusher.hold(holder, LEASE);
+            LogPosition _ = flusher.leaseLog(holder, LEASE);
         }
     }
 
-    private void file(NodeCall call) throws IOException {
+    private void sendFormat23File(NodeCall call) throws IOException {
         requireApplied(call);
         Format23Copy.sendOne(group.settings().folder(),
-                group.files().snapshot(new ContainerRef(call.parameter("ref").orElse(""))), call.answer());
+                group.files().snapshot(new ContainerRef(call.parameter("ref").orElse(""))), call.respond());
     }
 
     /** Adds a node that has a copy of the directory, in place of another one if that is named. */
@@ -200,8 +200,8 @@ public final class DirectoryService implements NodeCall.Service {
         try {
             groups.join(new GroupMap.Node(name, address.toString(), false), replaced);
         } catch (IOException e) {
-            throw new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
+            throw new RefusedCall(RefusedCall.INTERNAL_ERROR, String.valueOf(e.getMessage()));
         }
-        call.answer(200, "joined".getBytes(StandardCharsets.UTF_8));
+        call.respond(200, "joined".getBytes(StandardCharsets.UTF_8));
     }
 }

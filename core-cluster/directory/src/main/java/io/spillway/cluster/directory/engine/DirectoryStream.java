@@ -48,7 +48,7 @@ import io.spillway.cluster.directory.StreamCommand.TakeLate;
 import io.spillway.cluster.directory.StreamCommand.TakeSection;
 import io.spillway.cluster.directory.WriteId;
 import io.spillway.cluster.directory.container.ContainerReads;
-import io.spillway.cluster.directory.container.TakeOverRehearsal;
+import io.spillway.cluster.directory.container.FailoverRehearsal;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.VolumeFailedException;
 
@@ -57,10 +57,10 @@ import io.spillway.cluster.directory.sqlite.VolumeFailedException;
  * current leader can write through it, because a former leader may have missed later decisions.
  */
 public final class DirectoryStream {
-    private static final String REHEARSAL = "rehearsal-";
+    private static final String REHEARSAL_PREFIX = "rehearsal-";
     /** Other groups do not announce their changes. */
-    private static final Duration POLL = Duration.ofMillis(500);
-    private static final Lock ONE_REHEARSAL = new ReentrantLock();
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Lock REHEARSAL_LOCK = new ReentrantLock();
 
     private final DirectoryRouter router;
 
@@ -70,7 +70,7 @@ public final class DirectoryStream {
 
     /** Returns a position that advances with any change to a container or account. */
     public long lastChange() {
-        return router.only().map(only -> only.applier().applied().index()).orElse(0L);
+        return router.soleGroup().map(only -> only.applier().applied().index()).orElse(0L);
     }
 
     /**
@@ -78,13 +78,13 @@ public final class DirectoryStream {
      *
      * @return false if the thread was interrupted
      */
-    public boolean awaitChange(long last, Duration patience) {
+    public boolean awaitChange(long last, Duration timeout) {
         try {
-            Optional<DirectoryGroup> only = router.only();
+            Optional<DirectoryGroup> only = router.soleGroup();
             if (only.isPresent()) {
-                only.get().applier().awaitBehind(last, patience);
+                only.get().applier().awaitAppliedAfter(last, timeout);
             } else {
-                Thread.sleep(Collections.min(List.of(patience, POLL)));
+                Thread.sleep(Collections.min(List.of(timeout, POLL_INTERVAL)));
             }
             return true;
         } catch (InterruptedException _) {
@@ -97,7 +97,7 @@ public final class DirectoryStream {
      * Returns a follower's next section, or empty if it is up to date or not subscribed. A dropped follower starts
      * over.
      */
-    public Optional<Section> next(ContainerRef container, Ask ask) throws ObjectStoreException {
+    public Optional<Section> nextSection(ContainerRef container, Ask ask) throws ObjectStoreException {
         boolean dropped = router.read(container, reads -> reads.isDropped(ask.follower()));
         if (dropped) {
             follow(container, ask.follower());
@@ -115,7 +115,7 @@ public final class DirectoryStream {
     }
 
     /** Unsubscribes a follower. Once this returns, no more changes are sent to it. */
-    public void leave(ContainerRef container, String follower) throws ObjectStoreException {
+    public void unfollow(ContainerRef container, String follower) throws ObjectStoreException {
         Outcome.Applied _ = propose(new StopFollowing(container, follower)).applied();
     }
 
@@ -134,7 +134,7 @@ public final class DirectoryStream {
     }
 
     /** Returns whether remote objects are retained because this follower may reference them. */
-    public boolean isPointing(ContainerRef container, String follower) throws ObjectStoreException {
+    public boolean mayReferenceTargets(ContainerRef container, String follower) throws ObjectStoreException {
         return router.read(container, reads -> reads.isPointing(follower));
     }
 
@@ -143,12 +143,12 @@ public final class DirectoryStream {
         return router.settings().log().maxEntryBytes() * 5 / 8;
     }
 
-    public Standing standing(ContainerRef container) throws ObjectStoreException {
+    public Standing replicationState(ContainerRef container) throws ObjectStoreException {
         return router.read(container, ContainerReads::streamed);
     }
 
     /** Lists the version slots whose data has not arrived yet, in key order. */
-    public List<LateSlot> late(ContainerRef container, Optional<LateSlot> after, int limit)
+    public List<LateSlot> lateSlots(ContainerRef container, Optional<LateSlot> after, int limit)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.late(after, limit));
     }
@@ -166,20 +166,20 @@ public final class DirectoryStream {
     }
 
     /** Applies a section if it continues from the container's position, and returns the resulting state. */
-    public Standing take(ContainerRef container, Section section, List<Arrived> arrived) throws ObjectStoreException {
-        return stands(new TakeSection(container, section, arrived, router.settings().graces()));
+    public Standing applySection(ContainerRef container, Section section, List<Arrived> arrived) throws ObjectStoreException {
+        return proposeForState(new TakeSection(container, section, arrived, router.settings().graces()));
     }
 
     /** Returns a slot's object for a site that lacks it, or empty if this site lacks it too. */
-    public Optional<Section.Item.Version> lend(ContainerRef container, ObjectKey key, VersionId slot)
+    public Optional<Section.Item.Version> readSlot(ContainerRef container, ObjectKey key, VersionId slot)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.lend(key, slot));
     }
 
     /** Stores a slot's missing object in a container for which this site is primary. */
-    public Standing takeLate(ContainerRef container, Section.Item.Version version, List<Arrived> arrived)
+    public Standing fillLateSlot(ContainerRef container, Section.Item.Version version, List<Arrived> arrived)
             throws ObjectStoreException {
-        return stands(new TakeLate(container, version, arrived, router.settings().graces()));
+        return proposeForState(new TakeLate(container, version, arrived, router.settings().graces()));
     }
 
     /** Whether clients write to the container at this site. */
@@ -195,32 +195,32 @@ public final class DirectoryStream {
      * Returns whether the container's site replica is retained unchanged at one site, whatever happens at the other.
      * Neither site then replicates it.
      */
-    public boolean keepsCopy(ContainerRef container, String follower) throws ObjectStoreException {
+    public boolean isReplicaRetained(ContainerRef container, String follower) throws ObjectStoreException {
         return router.read(container, reads -> reads.keepsCopy(follower));
     }
 
-    public void keepCopy(ContainerRef container, String follower) throws ObjectStoreException {
+    public void retainReplica(ContainerRef container, String follower) throws ObjectStoreException {
         Outcome.Applied _ = propose(new KeepCopy(container, follower)).applied();
     }
 
-    public void endCopy(ContainerRef container, String follower) throws ObjectStoreException {
+    public void endReplicaRetention(ContainerRef container, String follower) throws ObjectStoreException {
         Outcome.Applied _ = propose(new EndCopy(container, follower)).applied();
     }
 
     /** Stops client writes at this site. Every write acknowledged earlier is in the change log. */
     public Standing stopWriting(ContainerRef container) throws ObjectStoreException {
-        return stands(new StopWriting(container, router.settings().graces()));
+        return proposeForState(new StopWriting(container, router.settings().graces()));
     }
 
     /** Enables client writes at this site, and retains all their changes for a follower. */
     public Standing startWriting(ContainerRef container, long epoch, Optional<String> follower)
             throws ObjectStoreException {
-        return stands(new StartWriting(container, epoch, router.settings().site(), follower));
+        return proposeForState(new StartWriting(container, epoch, router.settings().site(), follower));
     }
 
     /** Rolls back and sets aside the local writes after the position at which the other site was promoted. */
-    public Standing goBack(ContainerRef container, long position) throws ObjectStoreException {
-        return stands(new GoBack(container, position));
+    public Standing rollBackTo(ContainerRef container, long position) throws ObjectStoreException {
+        return proposeForState(new GoBack(container, position));
     }
 
     /**
@@ -279,21 +279,21 @@ public final class DirectoryStream {
      *
      * @throws ObjectStoreException.Damaged if the test fails
      */
-    public void rehearse(ContainerRef container) throws ObjectStoreException, IOException {
+    public void rehearseFailover(ContainerRef container) throws ObjectStoreException, IOException {
         String id = router.newOperation().value();
-        Path copy = router.settings().folder().resolve(REHEARSAL + id + ".db");
-        ONE_REHEARSAL.lock();
+        Path copy = router.settings().folder().resolve(REHEARSAL_PREFIX + id + ".db");
+        REHEARSAL_LOCK.lock();
         try {
             removeRehearsals();
             long _ = new DirectoryBackups(router).copyTo(container, copy);
-            TakeOverRehearsal.run(copy, router.settings().site(), new VersionId(id), router.settings().graces());
+            FailoverRehearsal.run(copy, router.settings().site(), new VersionId(id), router.settings().graces());
         } catch (DamagedFileException | VolumeFailedException e) {
             throw new ObjectStoreException.Damaged(String.valueOf(e.getMessage()), e);
         } finally {
             try {
                 removeRehearsals();
             } finally {
-                ONE_REHEARSAL.unlock();
+                REHEARSAL_LOCK.unlock();
             }
         }
     }
@@ -302,14 +302,14 @@ public final class DirectoryStream {
     private void removeRehearsals() throws IOException {
         List<Path> left;
         try (Stream<Path> files = Files.list(router.settings().folder())) {
-            left = files.filter(file -> String.valueOf(file.getFileName()).startsWith(REHEARSAL)).toList();
+            left = files.filter(file -> String.valueOf(file.getFileName()).startsWith(REHEARSAL_PREFIX)).toList();
         }
         for (Path file : left) {
             Files.deleteIfExists(file);
         }
     }
 
-    private Standing stands(ContainerCommand command) throws ObjectStoreException {
+    private Standing proposeForState(ContainerCommand command) throws ObjectStoreException {
         Outcome outcome = propose(command);
         if (outcome instanceof Outcome.Refused(Refusal.TooLarge _) && command instanceof TakeSection take
                 && take.section().settings().isPresent()) {
@@ -328,22 +328,22 @@ public final class DirectoryStream {
      *
      * @param staged the number of leading metachunks already stored
      */
-    public record Arrival(WriteId write, boolean begun, int staged) {}
+    public record IncomingWrite(WriteId write, boolean begun, int staged) {}
 
-    public Arrival arrival(ContainerRef container, VersionId version) throws ObjectStoreException {
+    public IncomingWrite incomingWrite(ContainerRef container, VersionId version) throws ObjectStoreException {
         return router.read(container, reads -> {
             WriteId write = WriteId.of(version);
             WriteState state = reads.write(write);
             while (state == WriteState.COMMITTED || state == WriteState.ABANDONED
                     || state == WriteState.UNKNOWN && reads.staged(write) > 0) {
-                write = after(write);
+                write = nextWriteId(write);
                 state = reads.write(write);
             }
-            return new Arrival(write, state == WriteState.OPEN, state == WriteState.OPEN ? reads.staged(write) : 0);
+            return new IncomingWrite(write, state == WriteState.OPEN, state == WriteState.OPEN ? reads.staged(write) : 0);
         });
     }
 
-    private static WriteId after(WriteId write) {
+    private static WriteId nextWriteId(WriteId write) {
         UUID next = UUID.nameUUIDFromBytes(write.value().getBytes(StandardCharsets.US_ASCII));
         return new WriteId(next.toString().replace("-", ""));
     }

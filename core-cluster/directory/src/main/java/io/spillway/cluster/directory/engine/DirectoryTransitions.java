@@ -58,11 +58,11 @@ final class DirectoryTransitions implements Transitions {
     /** A report waits about a second for this many commands. The next report continues the fill. */
     private static final int MAX_FILL_PAGES = 50;
     /** This many versions fit in one log entry even with the longest keys. */
-    private static final int STAYS = 64;
+    private static final int VERSIONS_PER_COMMAND = 64;
     /** Half the size of the smallest log entry. */
-    private static final int COMMAND_BYTES = 128 << 10;
+    private static final int MAX_COMMAND_BYTES = 128 << 10;
     /** Commands that record a moved remote object are small, because client writes queue behind them. */
-    private static final int MOVED_BYTES = 32 << 10;
+    private static final int MAX_MOVE_COMMAND_BYTES = 32 << 10;
     /** The estimated size of one plan, excluding its key. */
     private static final long PLAN_BYTES = 160;
 
@@ -77,7 +77,7 @@ final class DirectoryTransitions implements Transitions {
             Map<IntentId, Generation> versions) throws ObjectStoreException {
         List<Intent> planned = new ArrayList<>();
         List<Plan> plans = versions.entrySet().stream().map(each -> new Plan(each.getKey(), each.getValue())).toList();
-        for (List<Plan> part : Batches.byWeight(plans, plan -> estimatePlanBytes(plan.generation()), COMMAND_BYTES)) {
+        for (List<Plan> part : Batches.byWeight(plans, plan -> estimatePlanBytes(plan.generation()), MAX_COMMAND_BYTES)) {
             planned.addAll(plan(new PlanIntents(container, cause, movement, part)));
         }
         return planned;
@@ -88,7 +88,7 @@ final class DirectoryTransitions implements Transitions {
     }
 
     private List<Intent> plan(PlanIntents command) throws ObjectStoreException {
-        Taken taken = taken(command);
+        Taken taken = proposeForIntents(command);
         Set<IntentId> ids = Set.copyOf(taken.intents());
         return command.plans().stream().filter(plan -> ids.contains(plan.intent()))
                 .map(plan -> new Intent(plan.intent(), command.container(), plan.generation(), command.cause(),
@@ -97,7 +97,7 @@ final class DirectoryTransitions implements Transitions {
     }
 
     /** Proposes a command and returns the intents that it accepted; none if the container is deleted or closing. */
-    private Taken taken(ContainerCommand command) throws ObjectStoreException {
+    private Taken proposeForIntents(ContainerCommand command) throws ObjectStoreException {
         Outcome outcome = router.propose(command);
         return switch (outcome) {
             case Taken taken -> taken;
@@ -107,7 +107,7 @@ final class DirectoryTransitions implements Transitions {
     }
 
     @Override
-    public long expect(ContainerRef container, String target, String fingerprint, Attempt attempt, Instant due)
+    public long reservePackKey(ContainerRef container, String target, String fingerprint, Attempt attempt, Instant due)
             throws ObjectStoreException {
         Outcome outcome = router.propose(new ExpectPack(container, target, fingerprint, attempt, due));
         return ((Outcome.Drawn) outcome.applied()).number();
@@ -115,21 +115,21 @@ final class DirectoryTransitions implements Transitions {
 
     @Override
     public Set<IntentId> commit(SharedPack pack) throws ObjectStoreException {
-        return Set.copyOf(taken(new CommitPack(pack.intents().getFirst().container(), pack.expected(), pack.remote(),
+        return Set.copyOf(proposeForIntents(new CommitPack(pack.intents().getFirst().container(), pack.reservationId(), pack.remote(),
                 pack.evidence(), pack.releaseDue(), pack.entries(), pack.filled(), pack.deadUntil(),
                 pack.intents().stream().map(Intent::id).toList(), pack.places())).intents());
     }
 
     @Override
-    public long repack(Rewritten pack) throws ObjectStoreException {
+    public long repack(CompactedPack pack) throws ObjectStoreException {
         List<InPack> versions = new ArrayList<>();
         for (int i = 0; i < pack.versions().size(); i++) {
             Generation version = pack.versions().get(i);
             versions.add(new InPack(version.key(), version.version(), pack.places().get(i)));
         }
         Outcome outcome = router
-                .propose(new Repack(pack.container(), pack.expected(), pack.formers().getFirst().key(),
-                        Optional.of(pack.formers().stream().skip(1).map(RemoteObject::key).toList())
+                .propose(new Repack(pack.container(), pack.reservationId(), pack.oldPacks().getFirst().key(),
+                        Optional.of(pack.oldPacks().stream().skip(1).map(RemoteObject::key).toList())
                                 .filter(others -> !others.isEmpty()),
                         pack.storageClass(),
                         pack.remote(), pack.evidence(), pack.deadUntil(), versions, router.settings().graces()));
@@ -137,27 +137,27 @@ final class DirectoryTransitions implements Transitions {
     }
 
     @Override
-    public boolean moveCopy(MovedCopy copy) throws ObjectStoreException {
-        List<InPlace> some = new ArrayList<>();
+    public boolean moveMirror(MovedMirror copy) throws ObjectStoreException {
+        List<InPlace> batch = new ArrayList<>();
         long bytes = 0;
         for (Generation version : copy.versions()) {
-            some.add(new InPlace(version.key(), version.version()));
+            batch.add(new InPlace(version.key(), version.version()));
             bytes += PLAN_BYTES + version.key().utf8().length;
-            if (bytes > MOVED_BYTES) {
-                if (!moveCopy(copy, some, Optional.empty())) {
+            if (bytes > MAX_MOVE_COMMAND_BYTES) {
+                if (!moveCopy(copy, batch, Optional.empty())) {
                     return false;
                 }
-                some.clear();
+                batch.clear();
                 bytes = 0;
             }
         }
-        return moveCopy(copy, some, Optional.of(copy.left()));
+        return moveCopy(copy, batch, Optional.of(copy.left()));
     }
 
-    private boolean moveCopy(MovedCopy copy, List<InPlace> some, Optional<RemoteObject> left)
+    private boolean moveCopy(MovedMirror copy, List<InPlace> batch, Optional<RemoteObject> left)
             throws ObjectStoreException {
-        Outcome outcome = router.propose(new MoveCopy(copy.container(), copy.pack(), copy.expected(),
-                copy.copy().remoteKey(), copy.former(), copy.remote(), copy.storageClass(), copy.evidence(), some, left,
+        Outcome outcome = router.propose(new MoveCopy(copy.container(), copy.pack(), copy.reservationId(),
+                copy.copy().remoteKey(), copy.former(), copy.remote(), copy.storageClass(), copy.evidence(), batch, left,
                 router.settings().graces()));
         return ((Outcome.Moved) outcome.applied()).versions() > 0;
     }
@@ -165,8 +165,8 @@ final class DirectoryTransitions implements Transitions {
     @Override
     public Set<IntentId> commitRecalls(List<LocalCopy> copies) throws ObjectStoreException {
         Set<IntentId> recalled = new HashSet<>();
-        for (List<LocalCopy> part : Batches.byWeight(copies, DirectoryTransitions::estimateCopyBytes, COMMAND_BYTES)) {
-            recalled.addAll(taken(new TieringCommand.CommitRecalls(part.getFirst().intent().container(), part.stream()
+        for (List<LocalCopy> part : Batches.byWeight(copies, DirectoryTransitions::estimateCopyBytes, MAX_COMMAND_BYTES)) {
+            recalled.addAll(proposeForIntents(new TieringCommand.CommitRecalls(part.getFirst().intent().container(), part.stream()
                     .map(copy -> new TieringCommand.RecalledVersion(copy.intent().id(), new WriteId(copy.writeId()),
                             new Metachunk(0, 0, copy.length(), new BlockCrcs(copy.blockChecksums()), copy.location())))
                     .toList(), router.settings().graces())).intents());
@@ -183,7 +183,7 @@ final class DirectoryTransitions implements Transitions {
     @Override
     public Set<IntentId> release(List<Intent> committed, Evidence again) throws ObjectStoreException {
         String remoteKey = ((TransitionState.Committed) committed.getFirst().state()).remote().key();
-        return Set.copyOf(taken(new ReleaseIntents(committed.getFirst().container(),
+        return Set.copyOf(proposeForIntents(new ReleaseIntents(committed.getFirst().container(),
                 committed.stream().map(Intent::id).toList(), remoteKey, again, router.settings().graces())).intents());
     }
 
@@ -199,10 +199,10 @@ final class DirectoryTransitions implements Transitions {
     }
 
     @Override
-    public void stay(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException {
-        for (List<Generation> some : Batches.byWeight(versions, DirectoryTransitions::estimatePlanBytes,
-                COMMAND_BYTES)) {
-            Outcome outcome = router.propose(new Stay(container, some, until));
+    public void pinLocal(ContainerRef container, List<Generation> versions, Instant until) throws ObjectStoreException {
+        for (List<Generation> batch : Batches.byWeight(versions, DirectoryTransitions::estimatePlanBytes,
+                MAX_COMMAND_BYTES)) {
+            Outcome outcome = router.propose(new Stay(container, batch, until));
             if (!(outcome instanceof Outcome.Done || outcome instanceof Outcome.Refused(Refusal.NoSuchContainer _))) {
                 throw unexpected(outcome);
             }
@@ -210,12 +210,12 @@ final class DirectoryTransitions implements Transitions {
     }
 
     @Override
-    public long store(ContainerRef container, StoragePolicyName storagePolicy, List<Candidate> judged)
+    public long setStoragePolicy(ContainerRef container, StoragePolicyName storagePolicy, List<Candidate> judged)
             throws ObjectStoreException {
         long stored = 0;
-        for (int from = 0; from < judged.size(); from += STAYS) {
+        for (int from = 0; from < judged.size(); from += VERSIONS_PER_COMMAND) {
             Outcome outcome = router.propose(new ChangeStoragePolicy(container, storagePolicy,
-                    judged.subList(from, Math.min(from + STAYS, judged.size())).stream()
+                    judged.subList(from, Math.min(from + VERSIONS_PER_COMMAND, judged.size())).stream()
                             .map(version -> new Judged(version.generation().key(), version.generation().version(),
                                     version.touched()))
                             .toList()));
@@ -274,18 +274,18 @@ final class DirectoryTransitions implements Transitions {
     }
 
     @Override
-    public List<Intent> all(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
+    public List<Intent> listIntents(ContainerRef container, Optional<IntentId> after, int limit) throws ObjectStoreException {
         return router.read(container, reads -> reads.intents(after, limit));
     }
 
     @Override
-    public List<Intent> open(ContainerRef container, Optional<IntentId> after, int limit)
+    public List<Intent> openIntents(ContainerRef container, Optional<IntentId> after, int limit)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.openIntents(after, limit));
     }
 
     @Override
-    public DueIntents due(ContainerRef container, Optional<IntentId> after, int limit, Instant releasedBy)
+    public DueIntents dueIntents(ContainerRef container, Optional<IntentId> after, int limit, Instant releasedBy)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.dueIntents(after, limit, releasedBy));
     }

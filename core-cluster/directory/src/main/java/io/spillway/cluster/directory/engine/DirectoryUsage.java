@@ -41,7 +41,7 @@ final class DirectoryUsage {
     private static final Logger LOG = LoggerFactory.getLogger(DirectoryUsage.class);
 
     /** Fits the smallest log entry. */
-    private static final int RECENT_AT_ONCE = 512;
+    private static final int RECENT_BATCH_SIZE = 512;
 
     private final DirectoryRouter router;
     /** Buckets take turns, so that busy ones starve no others. */
@@ -60,7 +60,7 @@ final class DirectoryUsage {
      * the newest count is recorded last.
      */
     synchronized int countNext(int limit) throws ObjectStoreException {
-        Map<Integer, Long> terms = router.hosted().led();
+        Map<Integer, Long> terms = router.hosted().ledTerms();
         try {
             return countPage(limit, terms.keySet());
         } finally {
@@ -101,7 +101,7 @@ final class DirectoryUsage {
         uploading = router.index().withOpenUploads(Optional.empty(), limit);
         urgent.addAll(uploading);
         while (!page.isEmpty()) {
-            Map<Integer, Long> terms = router.hosted().led();
+            Map<Integer, Long> terms = router.hosted().ledTerms();
             List<ContainerRef> needed = page.stream().filter(bucket -> urgent.size() >= limit || urgent.contains(bucket)
                     || router.namespace().byRef(bucket).map(ContainerEntry::account).filter(isLimited).isPresent())
                     .toList();
@@ -120,9 +120,9 @@ final class DirectoryUsage {
     /** Keeps quotas current during a backlog. The buckets stay uncounted until their turn, because a note reopens the file. */
     private void publishRecent() throws ObjectStoreException {
         for (var group : router.hosted().all().entrySet()) {
-            Optional<Long> seen = seen();
+            Optional<Long> seen = guardIndex();
             if (group.getValue().leads() && isCurrent(group.getValue())) {
-                List<NamespaceCommand.Count> counts = group.getValue().applier().usage().take(RECENT_AT_ONCE).entrySet()
+                List<NamespaceCommand.Count> counts = group.getValue().applier().usage().removeOldest(RECENT_BATCH_SIZE).entrySet()
                         .stream()
                         .filter(bucket -> router.root().home(bucket.getKey()).group() == group.getKey())
                         .map(bucket -> countOf(bucket.getKey(), bucket.getValue())).toList();
@@ -143,7 +143,7 @@ final class DirectoryUsage {
     }
 
     /** Returns the namespace index that guards a count, or empty below format level 25. Read it before the buckets. */
-    private Optional<Long> seen() {
+    private Optional<Long> guardIndex() {
         return router.level().isAtLeast(FormatLevel.V25)
                 ? Optional.of(router.namespace().appliedIndex())
                 : Optional.empty();
@@ -172,7 +172,7 @@ final class DirectoryUsage {
 
     /** A deposed leader's counts may have overwritten its successor's. An empty correction marks each bucket as uncounted. */
     private void recountIfDeposed(Map<Integer, Long> terms) {
-        if (!published.isEmpty() && !router.hosted().led().entrySet().containsAll(terms.entrySet())) {
+        if (!published.isEmpty() && !router.hosted().ledTerms().entrySet().containsAll(terms.entrySet())) {
             proposeAll(
                     published.stream().map(bucket -> new UpkeepCommand.CorrectUsage(bucket, Usage.NONE)).toList());
         }
@@ -193,7 +193,7 @@ final class DirectoryUsage {
         if (buckets.isEmpty()) {
             return 0;
         }
-        Optional<Long> seen = seen();
+        Optional<Long> seen = guardIndex();
         List<NamespaceCommand.Count> counts = new ArrayList<>();
         List<UpkeepCommand.NoteCount> notes = new ArrayList<>();
         for (ContainerRef bucket : buckets) {
@@ -222,8 +222,8 @@ final class DirectoryUsage {
         // Below level 24 there is one group, and only its work index knows the uploads.
         OpenUploads uploads = countsUploads()
                 ? namespace.openUploads(account)
-                : router.only().orElseThrow().files().index()
-                        .openUploads(namespace.listed(account).stream().map(entry -> entry.ref()).toList());
+                : router.soleGroup().orElseThrow().files().index()
+                        .openUploads(namespace.containersOf(account).stream().map(entry -> entry.ref()).toList());
         return Map.of(Limit.BUCKETS, usage.containers(), Limit.OBJECTS, usage.objects(), Limit.BYTES,
                 usage.bytes() + uploads.bytes(), Limit.UPLOADS, uploads.count());
     }

@@ -35,32 +35,32 @@ import org.slf4j.LoggerFactory;
  * skipped entries. A single node can only refuse requests. A file that all members lack is abandoned and left for
  * salvage. A file with the same bad row on all members continues without the commands that hit that row.
  */
-final class FileRepairs implements GroupApplier.Damages {
+final class FileRepairs implements GroupApplier.DamageHandler {
     private static final Logger LOG = LoggerFactory.getLogger(FileRepairs.class);
-    private static final Duration BETWEEN = Duration.ofSeconds(1);
-    private static final Duration COPYING = Duration.ofMinutes(1);
-    private static final Duration ASKING = Duration.ofSeconds(2);
-    private static final int TRIES = 3;
-    private static final long SELDOM = Duration.ofHours(1).toNanos();
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration READ_REPAIR_BACKOFF = Duration.ofMinutes(1);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(2);
+    private static final int MAX_ATTEMPTS = 3;
+    private static final long MIN_HANDOVER_INTERVAL_NANOS = Duration.ofHours(1).toNanos();
 
     private final DirectoryGroup group;
     /** The containers under repair, one entry per damaged file. */
-    private final Set<ContainerRef> under = ConcurrentHashMap.newKeySet();
-    private final Set<ContainerRef> met = ConcurrentHashMap.newKeySet();
+    private final Set<ContainerRef> underRepair = ConcurrentHashMap.newKeySet();
+    private final Set<ContainerRef> foundByReads = ConcurrentHashMap.newKeySet();
     /** Files whose bad row has cost a leader change. The next leader may have the same row, so it costs no second one. */
     private final Set<ContainerRef> badRows = ConcurrentHashMap.newKeySet();
-    private long handedOver = System.nanoTime() - 2 * SELDOM;
+    private long lastHandOverAt = System.nanoTime() - 2 * MIN_HANDOVER_INTERVAL_NANOS;
 
     FileRepairs(DirectoryGroup group) {
         this.group = group;
     }
 
     @Override
-    public boolean isElsewhere(ContainerRef container) {
+    public boolean requestRepair(ContainerRef container) {
         if (group.others().isEmpty()) {
             return false;
         }
-        if (under.add(container)) {
+        if (underRepair.add(container)) {
             Thread.ofPlatform().name("directory-repair").daemon().start(() -> repair(container));
         }
         return true;
@@ -70,69 +70,69 @@ final class FileRepairs implements GroupApplier.Damages {
      * Starts a repair after a read found damage, since no write may ever trigger one. All members may lack the file, so
      * attempts are limited and leadership is rarely transferred.
      */
-    void metByReader(ContainerRef ref) {
-        if (group.others().isEmpty() || under.contains(ref) || !met.add(ref)) {
+    void onDamagedRead(ContainerRef ref) {
+        if (group.others().isEmpty() || underRepair.contains(ref) || !foundByReads.add(ref)) {
             return;
         }
         Thread.ofVirtual().name("directory-repair").start(() -> {
             try {
-                Copies copies = survey(ref);
-                if (copies == Copies.ABANDONED && !group.files().containers().isAbandoned(ref)) {
+                FileAvailability copies = survey(ref);
+                if (copies == FileAvailability.ABANDONED && !group.files().containers().isAbandoned(ref)) {
                     propose(new FileCommand.AbandonFile(ref));
-                } else if (group.leads() && copies == Copies.SOME && mayHandOver()
+                } else if (group.leads() && copies == FileAvailability.SOME && mayHandOver()
                         && (!group.files().containers().isIntact(ref) || badRows.add(ref))) {
                     group.handOver();
                 }
-                for (int i = 0; i < TRIES && !group.isClosed() && Waits.sleep(BETWEEN); i++) {
+                for (int i = 0; i < MAX_ATTEMPTS && !group.isClosed() && Waits.sleep(RETRY_DELAY); i++) {
                     if (!group.leads() && replace(ref)) {
                         return;
                     }
                 }
-                boolean _ = Waits.sleep(COPYING);
+                boolean _ = Waits.sleep(READ_REPAIR_BACKOFF);
             } finally {
-                met.remove(ref);
+                foundByReads.remove(ref);
             }
         });
     }
 
     private synchronized boolean mayHandOver() {
-        boolean may = System.nanoTime() - handedOver > SELDOM;
-        handedOver = may ? System.nanoTime() : handedOver;
+        boolean may = System.nanoTime() - lastHandOverAt > MIN_HANDOVER_INTERVAL_NANOS;
+        lastHandOverAt = may ? System.nanoTime() : lastHandOverAt;
         return may;
     }
 
     private void repair(ContainerRef ref) {
         while (!group.isStarted() || !closeGap(ref)) {
-            if (group.isClosed() || !Waits.sleep(BETWEEN)) {
+            if (group.isClosed() || !Waits.sleep(RETRY_DELAY)) {
                 return;
             }
         }
-        under.remove(ref);
+        underRepair.remove(ref);
         if (!group.isClosed() && group.applier().gap(ref).isPresent()) {
-            boolean _ = isElsewhere(ref);
+            boolean _ = requestRepair(ref);
         }
     }
 
     private boolean closeGap(ContainerRef ref) {
         Optional<GroupApplier.Gap> gap = group.applier().gap(ref);
-        Copies copies = survey(ref);
+        FileAvailability copies = survey(ref);
         if (gap.isEmpty() || !gap.equals(group.applier().gap(ref))) {
             return true;
         }
-        if (copies == Copies.ABANDONED || copies == Copies.NONE) {
+        if (copies == FileAvailability.ABANDONED || copies == FileAvailability.NONE) {
             propose(new FileCommand.AbandonFile(ref));
-        } else if (copies == Copies.SAME_GAP && group.leads()) {
+        } else if (copies == FileAvailability.SAME_GAP && group.leads()) {
             propose(new FileCommand.ResumeFile(ref, gap.get().from()));
-        } else if (copies == Copies.SOME && group.leads()) {
+        } else if (copies == FileAvailability.SOME && group.leads()) {
             group.handOver();
-        } else if (copies == Copies.SOME) {
+        } else if (copies == FileAvailability.SOME) {
             return replace(ref);
         }
         return !gap.equals(group.applier().gap(ref));
     }
 
     private void propose(ContainerCommand command) {
-        Outcome _ = group.proposals().propose(group.newOperation(), Origin.APPLIANCE, command, ASKING);
+        Outcome _ = group.proposals().propose(group.newOperation(), Origin.APPLIANCE, command, REQUEST_TIMEOUT);
     }
 
     private boolean replace(ContainerRef ref) {
@@ -148,7 +148,7 @@ final class FileRepairs implements GroupApplier.Damages {
     }
 
     /** The state of a file across the members. The ordinals are sent between nodes. */
-    private enum Copies {
+    private enum FileAvailability {
         /** No member can open the file. */
         NONE,
         /** Another member has an intact file. */
@@ -162,44 +162,44 @@ final class FileRepairs implements GroupApplier.Damages {
     }
 
     /** This member's answer to a survey. */
-    static byte[] state(DirectoryGroup group, ContainerRef ref) {
+    static byte[] encodeLocalState(DirectoryGroup group, ContainerRef ref) {
         ContainerFiles files = group.files().containers();
         Optional<Long> gap = group.applier().gap(ref).filter(GroupApplier.Gap::resumable).map(GroupApplier.Gap::from);
-        Copies own;
+        FileAvailability own;
         if (files.isIntact(ref)) {
-            own = Copies.SOME;
-        } else if (files.opens(ref)) {
-            own = gap.isPresent() ? Copies.SAME_GAP : Copies.DAMAGED;
+            own = FileAvailability.SOME;
+        } else if (files.canOpen(ref)) {
+            own = gap.isPresent() ? FileAvailability.SAME_GAP : FileAvailability.DAMAGED;
         } else {
-            own = files.isAbandoned(ref) ? Copies.ABANDONED : Copies.NONE;
+            own = files.isAbandoned(ref) ? FileAvailability.ABANDONED : FileAvailability.NONE;
         }
-        return ByteBuffer.allocate(1 + Long.BYTES).put((byte) List.of(Copies.values()).indexOf(own))
-                .putLong(own == Copies.SAME_GAP ? gap.orElseThrow() : 0).array();
+        return ByteBuffer.allocate(1 + Long.BYTES).put((byte) List.of(FileAvailability.values()).indexOf(own))
+                .putLong(own == FileAvailability.SAME_GAP ? gap.orElseThrow() : 0).array();
     }
 
     boolean isLostEverywhere(ContainerRef ref, boolean force) {
         ContainerFiles files = group.files().containers();
-        if (files.isAbandoned(ref) || group.files().index().known(ref) != WorkIndex.Known.MADE || files.isIntact(ref)) {
+        if (files.isAbandoned(ref) || group.files().index().fileState(ref) != WorkIndex.FileState.MADE || files.isIntact(ref)) {
             return files.isAbandoned(ref);
         }
-        return switch (group.others().isEmpty() ? Copies.values()[state(group, ref)[0]] : survey(ref)) {
+        return switch (group.others().isEmpty() ? FileAvailability.values()[encodeLocalState(group, ref)[0]] : survey(ref)) {
             case NONE, ABANDONED -> true;
             case DAMAGED, SAME_GAP -> force;
             case SOME, UNKNOWN -> false;
         };
     }
 
-    private Copies survey(ContainerRef ref) {
+    private FileAvailability survey(ContainerRef ref) {
         if (!group.isStarted()) {
-            return Copies.UNKNOWN;
+            return FileAvailability.UNKNOWN;
         }
         OtherMembers others = group.others().orElseThrow();
         List<NodeAddress> members = group.members().stream().map(GroupMember::addressOf).toList();
-        byte[] own = state(group, ref);
+        byte[] own = encodeLocalState(group, ref);
         long applied = Math.max(group.appliedIndex(), group.applier().applied().index());
-        Copies found = members.isEmpty() || Copies.values()[own[0]] == Copies.SOME
-                ? Copies.UNKNOWN
-                : Copies.values()[own[0]];
+        FileAvailability found = members.isEmpty() || FileAvailability.values()[own[0]] == FileAvailability.SOME
+                ? FileAvailability.UNKNOWN
+                : FileAvailability.values()[own[0]];
         for (NodeAddress member : members) {
             if (member.equals(others.self().address())) {
                 continue;
@@ -207,18 +207,18 @@ final class FileRepairs implements GroupApplier.Damages {
             try {
                 byte[] answer = others.client(member).call("GET",
                         others.path(DirectoryService.INTACT + "?file=" + ref + "&applied=" + applied), new byte[0],
-                        ASKING);
-                Copies theirs = Copies.values()[answer[0]];
-                if (theirs == Copies.SOME || theirs == Copies.ABANDONED) {
+                        REQUEST_TIMEOUT);
+                FileAvailability theirs = FileAvailability.values()[answer[0]];
+                if (theirs == FileAvailability.SOME || theirs == FileAvailability.ABANDONED) {
                     return theirs;
                 }
-                found = found == Copies.UNKNOWN || Arrays.equals(own, answer) ? found : Copies.DAMAGED;
+                found = found == FileAvailability.UNKNOWN || Arrays.equals(own, answer) ? found : FileAvailability.DAMAGED;
             } catch (IOException e) {
                 // A member at format 23 rejects the request, and may well have the file.
                 if (e instanceof RefusedCall && !group.level().isAtLeast(FormatLevel.V24)) {
-                    return Copies.SOME;
+                    return FileAvailability.SOME;
                 }
-                found = Copies.UNKNOWN;
+                found = FileAvailability.UNKNOWN;
             }
         }
         return found;

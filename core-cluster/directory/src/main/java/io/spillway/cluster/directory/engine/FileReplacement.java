@@ -25,7 +25,7 @@ final class FileReplacement {
     private static final int SHORT_BACKLOG = 64;
 
     /** If the backlog is still long then, the bucket is written faster than it catches up, and the applier must wait. */
-    private static final int ROUNDS = 10;
+    private static final int MAX_CATCH_UP_ROUNDS = 10;
     private static final Duration HAND_OVER_EVERY = Duration.ofSeconds(5);
 
     private final DirectoryGroup group;
@@ -33,23 +33,23 @@ final class FileReplacement {
     private final ReplicatedLog log;
     private final ContainerRef ref;
     private final Path file;
-    private long reached;
-    private long handedOver = System.nanoTime();
+    private long reachedIndex;
+    private long lastHandOverAt = System.nanoTime();
 
     FileReplacement(DirectoryGroup group, ContainerRef ref) throws IOException {
         this.group = group;
         this.applier = group.applier();
         this.log = group.log();
         this.ref = ref;
-        this.file = FileTransfer.scratch(group.settings().folder());
+        this.file = FileTransfer.newScratchFile(group.settings().folder());
     }
 
     void run() throws IOException {
         Flusher flusher = group.flusher();
-        reached = flusher.hold(file.toString(), DirectoryService.UNTIL_RELEASED).index();
+        reachedIndex = flusher.leaseLog(file.toString(), DirectoryService.UNTIL_RELEASED).index();
         try {
             fetch();
-            for (int round = 0; round < ROUNDS && log.appliedIndex() - reached > SHORT_BACKLOG; round++) {
+            for (int round = 0; round < MAX_CATCH_UP_ROUNDS && log.appliedIndex() - reachedIndex > SHORT_BACKLOG; round++) {
                 Database.sync(catchUp(log.appliedIndex()));
             }
             applier.repair(ref, this::catchUp);
@@ -63,13 +63,13 @@ final class FileReplacement {
         CopySources sources = new CopySources(group.others().orElseThrow(),
                 group.members().stream().map(GroupMember::addressOf).toList(), this::proceed);
         try {
-            sources.fetch(ref.value(), reached, OptionalLong.empty(), file);
+            sources.fetch(ref.value(), reachedIndex, OptionalLong.empty(), file);
         } catch (RefusedCall e) {
             if (e.status() != RefusedCall.NOT_FOUND) {
                 throw e;
             }
-            try (NodeClient.Answer copy = sources
-                    .askLeader(DirectoryService.FILE + "?ref=" + ref + "&patience=5000&applied=" + reached)) {
+            try (NodeClient.StreamedResponse copy = sources
+                    .askLeader(DirectoryService.FILE + "?ref=" + ref + "&patience=5000&applied=" + reachedIndex)) {
                 Files.copy(copy.body(), file);
             }
         }
@@ -77,8 +77,8 @@ final class FileReplacement {
 
     /** A member that is elected during the transfer steps down, since it cannot answer writes to the bucket. */
     private boolean proceed() {
-        if (System.nanoTime() - handedOver > HAND_OVER_EVERY.toNanos()) {
-            handedOver = System.nanoTime();
+        if (System.nanoTime() - lastHandOverAt > HAND_OVER_EVERY.toNanos()) {
+            lastHandOverAt = System.nanoTime();
             group.handOver();
         }
         return !group.isClosed();
@@ -86,8 +86,8 @@ final class FileReplacement {
 
     private Path catchUp(long upTo) throws IOException {
         try (ContainerFile open = ContainerFile.open(file, ref)) {
-            for (reached = Math.max(reached, open.appliedIndex()); reached < upTo; reached++) {
-                log.read(reached + 1, (position, entry) -> {
+            for (reachedIndex = Math.max(reachedIndex, open.appliedIndex()); reachedIndex < upTo; reachedIndex++) {
+                log.read(reachedIndex + 1, (position, entry) -> {
                     List<Operation> own = entry.stream().map(CommandCodec::decodeOperation)
                             .filter(operation -> operation.command() instanceof ContainerCommand command
                                     && command.container().equals(ref))

@@ -48,7 +48,7 @@ final class FileTransfer {
     private static final int UNCHANGED = 1;
     private static final int FAILED = 2;
     private static final int CONTENT = 3;
-    private static final int BUFFER = 64 << 10;
+    private static final int BUFFER_BYTES = 64 << 10;
     private static final Duration KEEPALIVE_EVERY = Duration.ofSeconds(1);
 
     private FileTransfer() {}
@@ -60,11 +60,11 @@ final class FileTransfer {
 
     /** Called whenever something arrives; it ends the transfer by throwing. */
     interface Progress {
-        void advanced() throws IOException;
+        void onProgress() throws IOException;
     }
 
     /** A path that no other transfer uses. */
-    static Path scratch(Path directory) throws IOException {
+    static Path newScratchFile(Path directory) throws IOException {
         return Files.createDirectories(directory.resolve(SCRATCH)).resolve(UUID.randomUUID().toString());
     }
 
@@ -73,10 +73,10 @@ final class FileTransfer {
     }
 
     static void send(String name, Snapshot snapshot, Path directory, OutputStream to) throws IOException {
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, BUFFER));
-        Path copy = scratch(directory);
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(to, BUFFER_BYTES));
+        Path copy = newScratchFile(directory);
         try {
-            take(snapshot, copy, out);
+            takeSnapshot(snapshot, copy, out);
             out.write(CONTENT);
             out.writeLong(Files.size(copy));
             CRC32C checksum = checksum(name);
@@ -92,7 +92,7 @@ final class FileTransfer {
     }
 
     /** Takes the snapshot on a platform thread, because SQLite would block the carrier of a virtual one. */
-    private static void take(Snapshot snapshot, Path copy, OutputStream out) throws IOException, ExecutionException {
+    private static void takeSnapshot(Snapshot snapshot, Path copy, OutputStream out) throws IOException, ExecutionException {
         AtomicBoolean wanted = new AtomicBoolean(true);
         try (ExecutorService thread = Executors
                 .newThreadPerTaskExecutor(Thread.ofPlatform().name("directory-snapshot").daemon().factory())) {
@@ -129,7 +129,7 @@ final class FileTransfer {
         int kind;
         do {
             kind = in.read();
-            progress.advanced();
+            progress.onProgress();
         } while (kind == KEEPALIVE);
         switch (kind) {
             case UNCHANGED -> {
@@ -161,7 +161,7 @@ final class FileTransfer {
 
     static void write(InputStream in, long length, Path file, Progress progress) throws IOException {
         Files.createDirectories(file.getParent());
-        byte[] buffer = new byte[BUFFER];
+        byte[] buffer = new byte[BUFFER_BYTES];
         try (OutputStream out = Files.newOutputStream(file)) {
             for (long left = length; left > 0;) {
                 int read = in.readNBytes(buffer, 0, (int) Math.min(buffer.length, left));
@@ -170,7 +170,7 @@ final class FileTransfer {
                 }
                 out.write(buffer, 0, read);
                 left -= read;
-                progress.advanced();
+                progress.onProgress();
             }
         }
     }

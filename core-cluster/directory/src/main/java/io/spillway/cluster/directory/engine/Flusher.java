@@ -29,30 +29,30 @@ import org.slf4j.LoggerFactory;
 final class Flusher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Flusher.class);
     /** Remaining files of dropped containers are deleted in the next round, or at once if space is low. */
-    private static final int REMOVED_AT_ONCE = 64;
+    private static final int REMOVAL_BATCH_SIZE = 64;
 
     private final GroupFiles files;
-    private final DirectoryRoom room;
+    private final DirectoryDiskSpace diskSpace;
     private final GroupApplier applier;
     private final ReplicatedLog log;
     private final GroupTime time;
-    private final Duration every;
+    private final Duration interval;
     private final FileWorkers workers;
-    private final ReentrantLock oneAtATime = new ReentrantLock();
-    private final Semaphore hurry = new Semaphore(0);
+    private final ReentrantLock flushLock = new ReentrantLock();
+    private final Semaphore wakeUp = new Semaphore(0);
     /** When each lease on the log expires, by holder: one for each copy in progress. */
     private final Map<String, Long> leases = new ConcurrentHashMap<>();
     private final Thread thread;
     private volatile boolean stopped;
 
-    Flusher(GroupFiles files, DirectoryRoom room, GroupApplier applier, ReplicatedLog log, GroupTime time,
+    Flusher(GroupFiles files, DirectoryDiskSpace diskSpace, GroupApplier applier, ReplicatedLog log, GroupTime time,
             DirectorySettings settings) {
         this.files = files;
-        this.room = room;
+        this.diskSpace = diskSpace;
         this.applier = applier;
         this.log = log;
         this.time = time;
-        this.every = settings.flushEvery();
+        this.interval = settings.flushEvery();
         this.workers = FileWorkers.of(settings);
         this.thread = Thread.ofPlatform().name("directory-flusher").daemon(true).unstarted(this::run);
     }
@@ -65,11 +65,11 @@ final class Flusher implements AutoCloseable {
         boolean behind = false;
         try {
             while (true) {
-                boolean _ = hurry.tryAcquire(every.toMillis(), TimeUnit.MILLISECONDS);
+                boolean _ = wakeUp.tryAcquire(interval.toMillis(), TimeUnit.MILLISECONDS);
                 if (stopped) {
                     return;
                 }
-                hurry.drainPermits();
+                wakeUp.drainPermits();
                 try {
                     flush();
                     behind = false;
@@ -94,15 +94,15 @@ final class Flusher implements AutoCloseable {
      *
      * @return a position that all files have reached
      */
-    LogPosition hold(String holder, Duration lease) {
+    LogPosition leaseLog(String holder, Duration lease) {
         // Before the lock: a caller that times out during a long flush may release the lease meanwhile.
         leases.put(holder, System.nanoTime() + lease.toNanos());
-        oneAtATime.lock();
+        flushLock.lock();
         try {
             LogPosition applied = applier.applied();
             return applied.compareTo(log.durable()) > 0 ? applied : log.durable();
         } finally {
-            oneAtATime.unlock();
+            flushLock.unlock();
         }
     }
 
@@ -111,14 +111,14 @@ final class Flusher implements AutoCloseable {
     }
 
     /** Leases are ignored if the log would fill the disk or heap, so a copy starts over but no write fails. */
-    private boolean isHeld() throws IOException {
+    private boolean isLogLeased() throws IOException {
         leases.values().removeIf(until -> until - System.nanoTime() < 0);
         return !leases.isEmpty() && log.mayGrow();
     }
 
     /** Starts the next round now, because a caller waits for the space that it frees. */
-    void hurry() {
-        hurry.release();
+    void requestFlush() {
+        wakeUp.release();
     }
 
     /**
@@ -127,15 +127,15 @@ final class Flusher implements AutoCloseable {
      * @throws VolumeFailedException if a sync fails
      */
     LogPosition flush() throws IOException {
-        oneAtATime.lock();
+        flushLock.lock();
         try {
             LogPosition applied = applier.applied();
-            boolean held = isHeld();
+            boolean held = isLogLeased();
             // These two steps come first, because they free space that the flush may need.
             if (!held) {
                 removeDropped(log.durable().index());
             }
-            files.containers().closeAhead(room.forBytes());
+            files.containers().evictColdFiles(diskSpace.hasSpaceForInline());
             workers.forEach(files.containers().unflushed(), file -> {
                 try {
                     files.containers().flush(file);
@@ -144,22 +144,22 @@ final class Flusher implements AutoCloseable {
                     LOG.error("a bucket's file cannot be flushed: {}", e.getMessage());
                 }
             });
-            files.index().noteTime(applier.time(), time.passed(), applied.index());
-            ownFiles().filter(LoggedFile::wantsFlush).forEach(file -> {
+            files.index().saveTime(applier.time(), time.passed(), applied.index());
+            ownFiles().filter(LoggedFile::needsFlush).forEach(file -> {
                 file.flush();
                 file.shrink();
             });
             if (held) {
                 return log.durable();
             }
-            LogPosition durable = durable(applied);
+            LogPosition durable = durablePosition(applied);
             if (durable.index() > log.durable().index()) {
-                log.durableUpTo(durable);
+                log.markDurable(durable);
             }
             removeDropped(log.durable().index());
             return log.durable();
         } finally {
-            oneAtATime.unlock();
+            flushLock.unlock();
         }
     }
 
@@ -168,11 +168,11 @@ final class Flusher implements AutoCloseable {
     }
 
     /** The smallest unflushed index less one; all that was applied, if nothing is unflushed. */
-    private LogPosition durable(LogPosition applied) {
+    private LogPosition durablePosition(LogPosition applied) {
         OptionalLong oldest = Stream
                 .concat(files.containers().unflushed().stream().map(ContainerFile::logged), ownFiles())
                 .map(LoggedFile::firstUnflushed).flatMapToLong(OptionalLong::stream).min();
-        long index = Math.min(Math.min(applied.index(), applier.heldFrom() - 1),
+        long index = Math.min(Math.min(applied.index(), applier.firstSkippedIndex() - 1),
                 oldest.isPresent() ? oldest.getAsLong() - 1 : Long.MAX_VALUE);
         return applier.positionOf(index);
     }
@@ -182,16 +182,16 @@ final class Flusher implements AutoCloseable {
         boolean progressed;
         do {
             progressed = false;
-            for (ContainerRef ref : files.index().droppedUpTo(durable, REMOVED_AT_ONCE)) {
+            for (ContainerRef ref : files.index().droppedUpTo(durable, REMOVAL_BATCH_SIZE)) {
                 progressed |= applier.removeDropped(ref, durable);
             }
-        } while (progressed && !room.forBytes());
+        } while (progressed && !diskSpace.hasSpaceForInline());
     }
 
     @Override
     public void close() {
         stopped = true;
-        hurry.release();
+        wakeUp.release();
         Waits.join(thread, Duration.ofSeconds(30));
     }
 }

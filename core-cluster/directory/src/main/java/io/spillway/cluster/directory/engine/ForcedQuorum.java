@@ -38,7 +38,7 @@ import io.spillway.cluster.directory.topology.GroupMap;
 
 /** Makes a stopped member the only member of its Raft group. After a crash, it can be run again. */
 public final class ForcedQuorum {
-    private static final int PAGE = 1000;
+    private static final int PAGE_SIZE = 1000;
 
     private final DirectorySettings settings;
     private final Path raft;
@@ -67,14 +67,14 @@ public final class ForcedQuorum {
 
     /** Reads the log and the location of every chunk, and changes no row. */
     public Survey survey(Set<VolumeId> volumes) throws IOException {
-        DirectoryCopy.finish(settings.folder());
+        DirectoryCopy.finishInstall(settings.folder());
         try (GroupFiles files = GroupFiles.open(settings, clock)) {
             LongAccumulator time = new LongAccumulator(Math::max, files.index().time());
             LogEntries.recover(raft,
                     (operation, _) -> time.accumulate(CommandCodec.decodeOperation(operation).time().toEpochMilli()));
             long unreadable = 0;
             int damaged = 0;
-            for (ContainerRef ref : files.index().made()) {
+            for (ContainerRef ref : files.index().containersWithFiles()) {
                 try {
                     unreadable += files.containers().use(ref, file -> file.read(reads -> unreadable(reads, volumes)));
                 } catch (DamagedFileException _) {
@@ -90,7 +90,7 @@ public final class ForcedQuorum {
     private static long unreadable(ContainerReads reads, Set<VolumeId> volumes) {
         long count = 0;
         String counted = "";
-        List<Copies> page = reads.copies("", -1, PAGE);
+        List<Copies> page = reads.copies("", -1, PAGE_SIZE);
         while (!page.isEmpty()) {
             for (Copies row : page) {
                 if (!row.isRemote() && !row.owner().equals(counted)
@@ -99,7 +99,7 @@ public final class ForcedQuorum {
                     count++;
                 }
             }
-            page = reads.copies(page.getLast().owner(), page.getLast().index(), PAGE);
+            page = reads.copies(page.getLast().owner(), page.getLast().index(), PAGE_SIZE);
         }
         return count;
     }
@@ -110,12 +110,12 @@ public final class ForcedQuorum {
         LogPosition end;
         GroupMember founder = self;
         try (GroupFiles files = GroupFiles.open(settings, clock)) {
-            GroupApplier applier = new GroupApplier(files, new DirectoryRoom(settings), _ -> false,
+            GroupApplier applier = new GroupApplier(files, new DirectoryDiskSpace(settings), _ -> false,
                     FileWorkers.of(settings));
             replay(applier, term);
             end = new LogPosition(term, Math.max(applier.applied().index(), newestIndex(files)) + 1);
-            GroupTime time = new GroupTime(clock, System::nanoTime, applier::time, files.index().passed());
-            List<NamespaceCommand> commands = new ArrayList<>(fences(files.namespace()));
+            GroupTime time = new GroupTime(clock, System::nanoTime, applier::time, files.index().safeTime());
+            List<NamespaceCommand> commands = new ArrayList<>(siteFenceCommands(files.namespace()));
             GroupMap map = files.namespace().groups().map();
             if (map.exists()) {
                 Map<String, String> own = files.namespace().settings(GroupMap.PREFIX);
@@ -134,16 +134,16 @@ public final class ForcedQuorum {
                 commands.add(new NamespaceCommand.SwapSetting(GroupMap.SETTING, map.text(), map.with(root).text()));
             }
             List<byte[]> _ = applier.apply(end, commands.stream().map(command -> CommandCodec.encode(
-                    time.operation(new OperationId(HexId.inOrderOfTime(clock.millis(), random)), Origin.APPLIANCE,
+                    time.operation(new OperationId(HexId.timeOrdered(clock.millis(), random)), Origin.APPLIANCE,
                             command)
-                            .at(files.namespace().level())))
+                            .withLevel(files.namespace().level())))
                     .toList());
-            files.index().noteTime(applier.time(), time.passed(), end.index());
+            files.index().saveTime(applier.time(), time.passed(), end.index());
             files.index().logged().flush();
             files.namespace().logged().flush();
         }
 
-        ReplicatedLog.found(raft, end, founder.membership());
+        ReplicatedLog.bootstrap(raft, end, founder.membership());
     }
 
     /** An old map would delete newer replicas, and point to files that have moved. Running nodes have cached the latest one. */
@@ -163,10 +163,10 @@ public final class ForcedQuorum {
     }
 
     /** The other site may have changes that the survivor lacks, at positions that will now be used again. */
-    static List<NamespaceCommand> fences(NamespaceFile namespace) {
+    static List<NamespaceCommand> siteFenceCommands(NamespaceFile namespace) {
         return namespace.sites().entrySet().stream()
                 .<NamespaceCommand>map(site -> NamespaceCommand.pairing(site.getKey(),
-                        Optional.of(site.getValue().in(SealedSite.Role.RESTORED))))
+                        Optional.of(site.getValue().withRole(SealedSite.Role.RESTORED))))
                 .toList();
     }
 

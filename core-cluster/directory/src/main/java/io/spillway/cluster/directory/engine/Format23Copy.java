@@ -56,7 +56,7 @@ final class Format23Copy {
 
     private static void send(Path folder, FileTransfer.Snapshot snapshot, String name, DataOutputStream out)
             throws IOException {
-        Path copy = FileTransfer.scratch(folder);
+        Path copy = FileTransfer.newScratchFile(folder);
         try {
             snapshot.writeTo(copy, () -> true);
             out.writeUTF(name);
@@ -69,7 +69,7 @@ final class Format23Copy {
 
     /** Sends the bare bytes of one file. */
     static void sendOne(Path folder, FileTransfer.Snapshot snapshot, OutputStream to) throws IOException {
-        Path copy = FileTransfer.scratch(folder);
+        Path copy = FileTransfer.newScratchFile(folder);
         try {
             snapshot.writeTo(copy, () -> true);
             Files.copy(copy, to);

@@ -56,46 +56,46 @@ final class GroupApplier implements BatchApplier {
     private static final Logger LOG = LoggerFactory.getLogger(GroupApplier.class);
 
     private final GroupFiles files;
-    private final DirectoryRoom room;
+    private final DirectoryDiskSpace diskSpace;
     private final FileWorkers workers;
     /** Maps the first index of each term since startup to that term. There is one entry per election. */
     private final NavigableMap<Long, Long> terms = new ConcurrentSkipListMap<>();
-    private final Object arrival = new Object();
-    private final Damages damages;
+    private final Object appliedMonitor = new Object();
+    private final DamageHandler damageHandler;
     private final RootFeed feed;
     private final RecentUsage usage = new RecentUsage();
     /** Held while an entry is applied or a file is replaced. */
-    private final ReentrantLock applying = new ReentrantLock();
+    private final ReentrantLock applyLock = new ReentrantLock();
     private volatile LogPosition applied = LogPosition.START;
     private volatile @Nullable RuntimeException fence;
     private volatile boolean replaying = true;
     /** The first entry that each damaged container lacks. */
-    private final Map<ContainerRef, Gap> held = new ConcurrentHashMap<>();
+    private final Map<ContainerRef, Gap> gaps = new ConcurrentHashMap<>();
     private volatile long time;
     private volatile long settingsIndex = Long.MAX_VALUE;
     /** Only the applier thread writes these counters. */
     private volatile long registryChanges;
     private volatile long relocations;
-    private volatile long shortWrites;
+    private volatile long degradedWrites;
 
     /** @param resumable whether only a row is bad, and this member cannot have acknowledged an entry of the gap before a restart */
     record Gap(long from, boolean resumable) {}
 
     /** Handles damaged container files. */
-    interface Damages {
+    interface DamageHandler {
         /**
          * Called when a damaged file skips entries.
          *
          * @return whether other members have applied them, and so must supply the outcome
          */
-        boolean isElsewhere(ContainerRef container);
+        boolean requestRepair(ContainerRef container);
     }
 
-    GroupApplier(GroupFiles files, DirectoryRoom room, Damages damages, FileWorkers workers) {
+    GroupApplier(GroupFiles files, DirectoryDiskSpace diskSpace, DamageHandler damageHandler, FileWorkers workers) {
         this.workers = workers;
-        this.damages = damages;
+        this.damageHandler = damageHandler;
         this.files = files;
-        this.room = room;
+        this.diskSpace = diskSpace;
         this.time = files.index().time();
         this.feed = new RootFeed(files.namespace().appliedIndex());
     }
@@ -110,16 +110,16 @@ final class GroupApplier implements BatchApplier {
 
     /** Removes the file of a dropped container, unless the bucket has moved back here since. Returns false if a later flush must try again. */
     boolean removeDropped(ContainerRef ref, long durable) throws IOException {
-        applying.lock();
+        applyLock.lock();
         try {
             if (files.index().isAhead(ref, durable)
                     || (!files.containers().exists(ref) || isDropped(ref)) && !files.containers().remove(ref)) {
                 return false;
             }
-            files.index().removed(ref);
+            files.index().markFileRemoved(ref);
             return true;
         } finally {
-            applying.unlock();
+            applyLock.unlock();
         }
     }
 
@@ -142,11 +142,11 @@ final class GroupApplier implements BatchApplier {
     }
 
     /** Waits up to the timeout until an entry after the given index is applied. */
-    void awaitBehind(long index, Duration patience) throws InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
-        synchronized (arrival) {
-            for (long left = patience.toNanos(); left > 0 && applied.index() <= index; left = end - System.nanoTime()) {
-                TimeUnit.NANOSECONDS.timedWait(arrival, left);
+    void awaitAppliedAfter(long index, Duration timeout) throws InterruptedException {
+        long end = System.nanoTime() + timeout.toNanos();
+        synchronized (appliedMonitor) {
+            for (long left = timeout.toNanos(); left > 0 && applied.index() <= index; left = end - System.nanoTime()) {
+                TimeUnit.NANOSECONDS.timedWait(appliedMonitor, left);
             }
         }
     }
@@ -158,7 +158,7 @@ final class GroupApplier implements BatchApplier {
     }
 
     /** Marks the end of log replay. The outcomes of later entries go to their proposers. */
-    void replayed() {
+    void finishReplay() {
         replaying = false;
     }
 
@@ -166,17 +166,17 @@ final class GroupApplier implements BatchApplier {
      * Returns the first index that a damaged file skipped. Its operations may have been acknowledged, so the log
      * retains them until the file is repaired and they are applied.
      */
-    long heldFrom() {
-        return held.values().stream().mapToLong(Gap::from).min().orElse(Long.MAX_VALUE);
+    long firstSkippedIndex() {
+        return gaps.values().stream().mapToLong(Gap::from).min().orElse(Long.MAX_VALUE);
     }
 
     /** Returns the container's gap of skipped entries, after waiting for the entry being applied. */
     Optional<Gap> gap(ContainerRef ref) {
-        applying.lock();
+        applyLock.lock();
         try {
-            return Optional.ofNullable(held.get(ref));
+            return Optional.ofNullable(gaps.get(ref));
         } finally {
-            applying.unlock();
+            applyLock.unlock();
         }
     }
 
@@ -194,12 +194,12 @@ final class GroupApplier implements BatchApplier {
 
     @Override
     public boolean hasSpareSpace() {
-        return room.forBytes();
+        return diskSpace.hasSpaceForInline();
     }
 
     @Override
-    public boolean canGoOn() {
-        return fence == null && room.forLog();
+    public boolean canResume() {
+        return fence == null && diskSpace.ensureSpaceForLog();
     }
 
     @Override
@@ -208,17 +208,17 @@ final class GroupApplier implements BatchApplier {
         if (fenced != null) {
             throw new IllegalStateException(reason(fenced), fenced);
         }
-        applying.lock();
+        applyLock.lock();
         try {
             return applyAll(position, encoded);
         } catch (VolumeExhaustedException e) {
-            boolean _ = room.giveUp();
+            boolean _ = diskSpace.releaseBallast();
             throw e;
         } catch (RuntimeException e) {
             fence(e);
             throw e;
         } finally {
-            applying.unlock();
+            applyLock.unlock();
         }
     }
 
@@ -229,14 +229,14 @@ final class GroupApplier implements BatchApplier {
 
     /** Replaces a damaged file. No entry is applied meanwhile, so the replacement misses none. */
     void repair(ContainerRef ref, Repair repair) throws IOException {
-        applying.lock();
+        applyLock.lock();
         try {
             files.containers().replace(ref, repair.catchUp(applied.index()));
-            usage.forget(ref);
+            usage.remove(ref);
             files.index().update(applied, Map.of(ref, files.containers().use(ref, ContainerFile::work)));
-            held.remove(ref);
+            gaps.remove(ref);
         } finally {
-            applying.unlock();
+            applyLock.unlock();
         }
     }
 
@@ -260,8 +260,8 @@ final class GroupApplier implements BatchApplier {
                 case ContainerCommand command -> {
                     byContainer.computeIfAbsent(command.container(), _ -> new ArrayList<>()).add(i);
                     relocations += command instanceof TieringCommand.ChangeStoragePolicy ? 1 : 0;
-                    if (lacksCopy(command)) {
-                        shortWrites++;
+                    if (lacksReplica(command)) {
+                        degradedWrites++;
                     }
                 }
                 case NamespaceCommand _ -> ofNamespace.add(i);
@@ -282,10 +282,10 @@ final class GroupApplier implements BatchApplier {
                 bucket -> scatter(outcomes, bucket.getValue(),
                         applyToContainer(position, bucket.getKey(), pick(operations, bucket.getValue()), works)));
         files.index().update(position, works);
-        synchronized (arrival) {
+        synchronized (appliedMonitor) {
             // A reopened log replays entries that the files already contain.
             applied = position.compareTo(applied) > 0 ? position : applied;
-            arrival.notifyAll();
+            appliedMonitor.notifyAll();
         }
         return Arrays.asList(outcomes);
     }
@@ -296,8 +296,8 @@ final class GroupApplier implements BatchApplier {
     }
 
     /** Returns the number of writes committed with a missing replica since startup. */
-    long shortWrites() {
-        return shortWrites;
+    long degradedWrites() {
+        return degradedWrites;
     }
 
     /** An index after which the applied entries only wrote objects, parts and usage notes; the maximum until the first entry is applied. */
@@ -313,7 +313,7 @@ final class GroupApplier implements BatchApplier {
                 || command instanceof UpkeepCommand.NoteCount;
     }
 
-    private static boolean lacksCopy(ContainerCommand command) {
+    private static boolean lacksReplica(ContainerCommand command) {
         List<Metachunk> written = switch (command) {
             case ObjectCommand.CommitObject commit -> commit.metachunks();
             case ObjectCommand.EncryptObject encrypt -> encrypt.commit().metachunks();
@@ -366,13 +366,13 @@ final class GroupApplier implements BatchApplier {
         for (Operation operation : operations) {
             if (operation.command() instanceof FileCommand.AbandonFile) {
                 files.containers().abandon(ref);
-                usage.forget(ref);
+                usage.remove(ref);
             } else if (operation.command() instanceof HistoryCommand.RecreateFile again) {
                 recreateFile(position, again, operation.time().toEpochMilli());
             }
         }
         if (files.containers().isAbandoned(ref)) {
-            held.remove(ref);
+            gaps.remove(ref);
             return FileRepairs.applyAbandoned(ref, operations, works);
         }
         try {
@@ -381,10 +381,10 @@ final class GroupApplier implements BatchApplier {
                     IncomingBucket.beforeApply(files, handoff, position);
                 }
             }
-            if (!files.containers().exists(ref) && !makeFile(position, ref, operations)) {
+            if (!files.containers().exists(ref) && !createFile(position, ref, operations)) {
                 return refuse(operations, new Refusal.NoSuchContainer());
             }
-            Gap gap = held.get(ref);
+            Gap gap = gaps.get(ref);
             boolean resumes = gap != null
                     && operations.stream().map(Operation::command)
                             .anyMatch(new FileCommand.ResumeFile(ref, gap.from)::equals);
@@ -393,18 +393,18 @@ final class GroupApplier implements BatchApplier {
             }
             ContainerFile.Applied result = files.containers().use(ref, file -> file.apply(position, operations));
             works.put(ref, result.work());
-            usage.applied(ref, result);
+            usage.recordApplied(ref, result);
             return result.outcomes();
         } catch (DamagedFileException e) {
-            usage.forget(ref);
-            if (!held.containsKey(ref)) {
+            usage.remove(ref);
+            if (!gaps.containsKey(ref)) {
                 LOG.error("bucket {} refuses {} operations: {}", ref, operations.size(), e.getMessage());
             }
-            boolean elsewhere = damages.isElsewhere(ref);
+            boolean elsewhere = damageHandler.requestRepair(ref);
             if (replaying || elsewhere) {
                 // What follows must not be applied over the gap.
                 files.containers().quarantine(ref, e);
-                held.putIfAbsent(ref, new Gap(position.index(), e instanceof DamagedRowException && !replaying));
+                gaps.putIfAbsent(ref, new Gap(position.index(), e instanceof DamagedRowException && !replaying));
             }
             if (elsewhere) {
                 byte[] answer = CommandCodec.encode(new Outcome.Unknown(files.containers().clientMessage(ref, e)));
@@ -416,13 +416,13 @@ final class GroupApplier implements BatchApplier {
 
     /** Moves the file past its gap, durably, so that no replay applies a part of it. The entry's other commands are retried. */
     private List<byte[]> resume(LogPosition position, ContainerRef ref, List<Operation> operations) {
-        files.containers().resume(ref);
+        files.containers().endQuarantine(ref);
         ContainerFile.Applied _ = files.containers().use(ref, file -> {
             ContainerFile.Applied skipped = file.apply(position, List.of());
             file.logged().flush();
             return skipped;
         });
-        held.remove(ref);
+        gaps.remove(ref);
         return operations.stream()
                 .map(operation -> CommandCodec.encode(operation.command() instanceof FileCommand.ResumeFile
                         ? new Outcome.Done()
@@ -431,8 +431,8 @@ final class GroupApplier implements BatchApplier {
     }
 
     /** Creates the file of a new container. Returns false if there is no such container. */
-    private boolean makeFile(LogPosition position, ContainerRef ref, List<Operation> operations) {
-        return switch (files.index().known(ref)) {
+    private boolean createFile(LogPosition position, ContainerRef ref, List<Operation> operations) {
+        return switch (files.index().fileState(ref)) {
             case DROPPED -> false;
             // Opening the missing file will report it as damaged.
             case MADE -> true;
@@ -451,12 +451,12 @@ final class GroupApplier implements BatchApplier {
     /** The index decides, since members remove a dropped file at different times. A replay leaves a file alone that the index knows. */
     private void recreateFile(LogPosition position, HistoryCommand.RecreateFile command, long time) {
         ContainerRef ref = command.container();
-        if (files.index().known(ref) != WorkIndex.Known.MADE && !files.index().isAhead(ref, position.index())) {
+        if (files.index().fileState(ref) != WorkIndex.FileState.MADE && !files.index().isAhead(ref, position.index())) {
             files.containers().recreate(
                     new CreateFile(ref, command.account(), command.name(), command.site(), false, true),
                     new LogPosition(position.term(), position.index() - 1), time);
-            usage.forget(ref);
-            held.remove(ref);
+            usage.remove(ref);
+            gaps.remove(ref);
         }
     }
 

@@ -52,7 +52,7 @@ public final class GroupBalancer {
         Set<Integer> busy = Set.copyOf(changing);
         GroupSurvey survey = groups.survey();
 
-        Set<String> lost = lost(surveyed, survey);
+        Set<String> lost = findLostReplicas(surveyed, survey);
         try {
             GroupMap planned = new GroupPlanner(surveyed, survey, conditions.get(), lost).next(
                     () -> !root.namespace().groups().buckets(GroupMap.ROOT, Optional.empty(), 1).isEmpty());
@@ -63,9 +63,9 @@ public final class GroupBalancer {
             root.map().groups().stream()
                     .filter(group -> group.changing() && survey.leader(group).isPresent() && !group.members().isEmpty()
                             && group.wanted().stream()
-                                    .allMatch(replica -> group.members().contains(replica) || survey.runs(replica))
+                                    .allMatch(replica -> group.members().contains(replica) || survey.isRunning(replica))
                             && !busy.contains(group.id()))
-                    .forEach(this::change);
+                    .forEach(this::startMembershipChange);
             Optional<GroupPlanner.Transfer> transfer = new GroupPlanner(root.map(), survey, conditions.get(), lost)
                     .transfer();
             if (transfer.isPresent()) {
@@ -77,10 +77,10 @@ public final class GroupBalancer {
     }
 
     /** A new replica is not missing while its node answers, since its copy can take hours. */
-    private Set<String> lost(GroupMap map, GroupSurvey survey) {
+    private Set<String> findLostReplicas(GroupMap map, GroupSurvey survey) {
         long now = System.nanoTime();
         Set<String> missing = map.groups().stream().flatMap(group -> group.replicas().stream().filter(
-                replica -> !survey.runs(replica) && (survey.absent().contains(replica.name())
+                replica -> !survey.isRunning(replica) && (survey.absent().contains(replica.name())
                         || group.members().contains(replica) || !survey.nodes().contains(replica.node()))))
                 .map(Replica::name).collect(Collectors.toSet());
         missingSince.keySet().retainAll(missing);
@@ -90,7 +90,7 @@ public final class GroupBalancer {
                 .collect(Collectors.toSet());
     }
 
-    private void change(Group group) {
+    private void startMembershipChange(Group group) {
         changing.add(group.id());
         Thread.ofVirtual().name("directory-members").start(() -> {
             try {

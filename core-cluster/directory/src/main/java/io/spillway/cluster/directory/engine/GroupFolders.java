@@ -43,7 +43,7 @@ record GroupFolders(Path root) {
         return read("nodes").stream().flatMap(String::lines).map(NodeAddress::parse).toList();
     }
 
-    void seed(List<NodeAddress> nodes) throws IOException {
+    void writeSeeds(List<NodeAddress> nodes) throws IOException {
         write("nodes", nodes.stream().map(node -> node + "\n").collect(Collectors.joining()));
     }
 
@@ -67,7 +67,7 @@ record GroupFolders(Path root) {
     /** Deletes a closed replica. A crash never leaves a part of it in use. */
     void discard(int group) throws IOException {
         Path trash = Files.createDirectories(groups()).resolve(group + "-discarded");
-        DirectoryCopy.finish(of(group));
+        DirectoryCopy.finishInstall(of(group));
         FileTrees.delete(trash);
         FileTrees.delete(DirectoryCopy.staging(of(group)));
         if (Files.exists(of(group))) {

@@ -34,7 +34,7 @@ public record GroupMember(String name, NodeAddress address, NodeCertificates cer
     }
 
     static Peer peer(String name, String address) {
-        return new Peer(name, NodeAddress.parse(address).log().toString(), 0);
+        return new Peer(name, NodeAddress.parse(address).raftAddress().toString(), 0);
     }
 
     /** Returns a member named after its node's ID. */
@@ -46,7 +46,7 @@ public record GroupMember(String name, NodeAddress address, NodeCertificates cer
      * Returns a new member name for a node that lost its metadata but kept its volumes. It has lost its Raft votes, so
      * it must join as a different member.
      */
-    public static String anew(NodeId node) {
+    public static String newMemberName(NodeId node) {
         return node + "." + UUID.randomUUID().toString().substring(0, 8);
     }
 
@@ -62,7 +62,7 @@ public record GroupMember(String name, NodeAddress address, NodeCertificates cer
     }
 
     Member membership() {
-        NodeAddress log = address.log();
+        NodeAddress log = address.raftAddress();
         return new Member(name, log.host(), log.port(), certificates.keyManager(), certificates.trustManager(),
                 certificates::isRevoked);
     }

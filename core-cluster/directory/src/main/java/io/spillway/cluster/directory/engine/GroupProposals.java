@@ -26,16 +26,16 @@ record GroupProposals(DirectoryGroup group) {
     /** The log adds this many bytes of framing to each operation in an entry. */
     private static final int FRAME_BYTES = 64;
     /** Bounds the wait for a leader that may be frozen. An election takes less time. */
-    private static final Duration ATTEMPT = Duration.ofSeconds(3);
+    private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
 
     /** Retries a proposal until it has an outcome or times out. The operation ID makes retries idempotent. */
-    Outcome propose(OperationId id, Origin origin, Command command, Duration patience) {
-        return propose(id, origin, command, patience, OptionalLong.empty());
+    Outcome propose(OperationId id, Origin origin, Command command, Duration timeout) {
+        return propose(id, origin, command, timeout, OptionalLong.empty());
     }
 
-    /** @param onlyIn the term in which this member has to lead; without it, any member may write the operation at any time */
-    Outcome propose(OperationId id, Origin origin, Command command, Duration patience, OptionalLong onlyIn) {
-        Optional<Refusal.NoRoom> full = group.room().refusal(command);
+    /** @param requiredTerm the term in which this member has to lead; without it, any member may write the operation at any time */
+    Outcome propose(OperationId id, Origin origin, Command command, Duration timeout, OptionalLong requiredTerm) {
+        Optional<Refusal.NoRoom> full = group.diskSpace().refusal(command);
         if (full.isPresent()) {
             return new Outcome.Refused(full.get());
         }
@@ -43,18 +43,18 @@ record GroupProposals(DirectoryGroup group) {
         if (!level.isAtLeast(command.minimumLevel())) {
             return new Outcome.Refused(new Refusal.LevelTooLow(command.minimumLevel().number()));
         }
-        Operation stamped = group.time().operation(id, origin, command).at(level);
+        Operation stamped = group.time().operation(id, origin, command).withLevel(level);
         byte[] operation = CommandCodec.encode(stamped);
         int limit = group.settings().log().maxEntryBytes() - FRAME_BYTES;
         if (operation.length > limit) {
             return new Outcome.Refused(new Refusal.TooLarge(operation.length, limit));
         }
-        long deadline = System.nanoTime() + patience.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         boolean entered = false;
         Refusal refusal;
         do {
             boolean isHere = group.leads();
-            if (onlyIn.isPresent() && (!isHere || group.term() != onlyIn.getAsLong())) {
+            if (requiredTerm.isPresent() && (!isHere || group.term() != requiredTerm.getAsLong())) {
                 refusal = new Refusal.Busy("another node is the leader now");
                 break;
             }
@@ -63,10 +63,10 @@ record GroupProposals(DirectoryGroup group) {
                 refusal = new Refusal.ConditionFailed();
                 break;
             }
-            if (!group.room().forLog()) {
+            if (!group.diskSpace().ensureSpaceForLog()) {
                 // A flush shrinks the files and removes those of deleted buckets.
-                group.flusher().hurry();
-                refusal = group.room().full();
+                group.flusher().requestFlush();
+                refusal = group.diskSpace().diskFullRefusal();
                 continue;
             }
             Duration left = Duration.ofNanos(Math.max(1, deadline - System.nanoTime()));
@@ -74,7 +74,7 @@ record GroupProposals(DirectoryGroup group) {
                 Optional<Outcome> answer = isHere
                         ? Optional.of(CommandCodec.decodeOutcome(group.log().propose(operation, left)))
                         : group.others().orElseThrow().propose(group.log(), DirectoryService.PROPOSE, stamped,
-                                left.compareTo(ATTEMPT) > 0 ? ATTEMPT : left);
+                                left.compareTo(ATTEMPT_TIMEOUT) > 0 ? ATTEMPT_TIMEOUT : left);
                 if (answer.isPresent() && !(answer.get() instanceof Outcome.Unknown)) {
                     return answer.get();
                 }
@@ -94,10 +94,10 @@ record GroupProposals(DirectoryGroup group) {
      * Forwards a multi-step request to the leader, and waits until its effects are applied locally. If this member is
      * elected meanwhile, it runs {@code here}.
      */
-    Outcome elsewhere(String path, Command command, Supplier<Outcome> here) {
+    Outcome runOnLeader(String path, Command command, Supplier<Outcome> here) {
         Operation operation = group.time().operation(group.newOperation(), Origin.APPLIANCE, command);
         Outcome last = new Outcome.Refused(new Refusal.Busy("the cluster has no leader now"));
-        long deadline = System.nanoTime() + Directory.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + Directory.PROPOSAL_TIMEOUT.toNanos();
         do {
             try {
                 Optional<Outcome> answer = group.others().orElseThrow().propose(group.log(), path, operation,

@@ -38,7 +38,7 @@ final class GroupService implements NodeCall.Service, NodeCalls {
     /** The status of a query on a damaged bucket. */
     static final int DAMAGED = 422;
     /** A query with a thousand of the longest keys fits many times. */
-    private static final int LARGEST = 16 << 20;
+    private static final int MAX_REQUEST_BYTES = 16 << 20;
     /** Limits one response with a moving bucket's log entries to some tens of milliseconds of work. */
     private static final int MAX_ENTRIES = 500;
     private static final long MAX_BYTES = 4 << 20;
@@ -59,7 +59,7 @@ final class GroupService implements NodeCall.Service, NodeCalls {
 
     @Override
     public void serve(NodeCall call) throws IOException {
-        if (!call.parameter("root-term").map(Long::parseLong).map(root::admits).orElse(true)) {
+        if (!call.parameter("root-term").map(Long::parseLong).map(root::acceptsTerm).orElse(true)) {
             throw new RefusedCall(RefusedCall.FORBIDDEN, "the root group has a newer leader");
         }
         int id = call.parameter("group").map(Integer::parseInt).orElse(GroupMap.ROOT);
@@ -72,18 +72,18 @@ final class GroupService implements NodeCall.Service, NodeCalls {
         } catch (UncheckedIOException e) {
             throw e.getCause() instanceof RefusedCall refused
                     ? refused
-                    : new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
+                    : new RefusedCall(RefusedCall.INTERNAL_ERROR, String.valueOf(e.getMessage()));
         }
     }
 
     private static void answer(NodeCall call, RemoteCalls.Transport handler) throws RefusedCall {
         try {
-            call.answer(200, handler.send(call.body().readNBytes(LARGEST)));
+            call.respond(200, handler.send(call.body().readNBytes(MAX_REQUEST_BYTES)));
         } catch (IOException e) {
             // A caller that has timed out and hung up is not worth a warning.
             throw e instanceof RefusedCall refused
                     ? refused
-                    : new RefusedCall(RefusedCall.FAILED, String.valueOf(e.getMessage()));
+                    : new RefusedCall(RefusedCall.INTERNAL_ERROR, String.valueOf(e.getMessage()));
         }
     }
 
@@ -111,7 +111,7 @@ final class GroupService implements NodeCall.Service, NodeCalls {
         try {
             return group.buckets().useIfServed(bucket, query);
         } catch (ObjectStoreException e) {
-            throw new RefusedCall(e instanceof ObjectStoreException.Damaged ? DAMAGED : RefusedCall.FAILED,
+            throw new RefusedCall(e instanceof ObjectStoreException.Damaged ? DAMAGED : RefusedCall.INTERNAL_ERROR,
                     String.valueOf(e.getMessage()));
         }
     }
@@ -119,9 +119,9 @@ final class GroupService implements NodeCall.Service, NodeCalls {
     @Override
     public Report replicas() {
         // A replica on a failed disk counts as missing, so that it is replaced.
-        return new Report(hosted.all().values().stream().filter(replica -> replica.log().takesProposals())
-                .map(replica -> replica.status(groups.mayLead())).toList(), hosted.absent(), hosted.damages(),
-                hosted.standstill()
+        return new Report(hosted.all().values().stream().filter(replica -> replica.log().acceptsProposals())
+                .map(replica -> replica.status(groups.mayLead())).toList(), hosted.absentMembers(), hosted.damages(),
+                hosted.writeBlocker()
                         .map(stop -> new ContainerFiles.Damage(
                                 "on " + root.others().self().address() + ", " + stop.message(), stop.since(), 1)));
     }
@@ -172,7 +172,7 @@ final class GroupService implements NodeCall.Service, NodeCalls {
         @Override
         public Settings settings(ContainerRef bucket, long known) throws IOException {
             long version = Math.min(applied(), group.applier().settingsIndex());
-            return use(group, bucket, file -> new Settings(version, group.room().forBytes(),
+            return use(group, bucket, file -> new Settings(version, group.diskSpace().hasSpaceForInline(),
                     version == known ? Optional.empty() : Optional.of(file.read(ContainerReads::settings))));
         }
 
@@ -202,7 +202,7 @@ final class GroupService implements NodeCall.Service, NodeCalls {
         public void changeMembers(List<Replica> expected, List<Replica> wanted) throws IOException {
             Set<String> staying = wanted.stream().map(Replica::name).collect(Collectors.toSet());
             if (staying.contains(group.name())) {
-                group.log().change(peers(expected), peers(wanted));
+                group.log().changeMembers(peers(expected), peers(wanted));
             } else {
                 group.handOver(member -> staying.contains(member.name()));
             }
@@ -224,7 +224,7 @@ final class GroupService implements NodeCall.Service, NodeCalls {
                 throw new RefusedCall(RefusedCall.NOT_FOUND, "every node of this cluster is a member of the root");
             }
             return new RootFeed.Update(group.name(), group.term(), map.group(GroupMap.ROOT).generation(), applied(),
-                    group.applier().time(), group.time().passed(), group.applier().feed().after(after, wait));
+                    group.applier().time(), group.time().passed(), group.applier().feed().entriesAfter(after, wait));
         }
 
         @Override

@@ -25,9 +25,9 @@ import io.spillway.cluster.directory.container.ContainerFiles.Damage;
  */
 final class GroupTime {
     /** NTP corrections are smaller than this. */
-    private static final Duration TOLERATED = Duration.ofMinutes(1);
-    private static final int TENTH = 10;
-    private static final long MICROS = 1000;
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
+    private static final int CATCH_UP_DIVISOR = 10;
+    private static final long MICROS_PER_MILLI = 1000;
 
     private final InstantSource clock;
     private final LongSupplier ticks;
@@ -50,7 +50,7 @@ final class GroupTime {
     GroupTime(InstantSource clock, LongSupplier ticks, LongSupplier applied, long passed) {
         this.clock = clock;
         this.ticks = ticks;
-        this.passed = passed == 0 ? Long.MAX_VALUE : passed * MICROS;
+        this.passed = passed == 0 ? Long.MAX_VALUE : passed * MICROS_PER_MILLI;
         this.applied = applied;
         this.latest = applied.getAsLong();
         this.latestTick = ticks.getAsLong();
@@ -88,15 +88,15 @@ final class GroupTime {
     }
 
     private synchronized long passed(long now) {
-        long micros = (ticks.getAsLong() - lastTick) / MICROS;
-        lastTick += micros * MICROS;
-        if (passed >= now * MICROS) {
-            passed = now * MICROS;
+        long micros = (ticks.getAsLong() - lastTick) / MICROS_PER_MILLI;
+        lastTick += micros * MICROS_PER_MILLI;
+        if (passed >= now * MICROS_PER_MILLI) {
+            passed = now * MICROS_PER_MILLI;
         } else {
-            long madeUp = Math.min(passed + micros + micros / TENTH, lastClock * MICROS);
-            passed = Math.min(now * MICROS, Math.max(passed + micros, madeUp));
+            long madeUp = Math.min(passed + micros + micros / CATCH_UP_DIVISOR, lastClock * MICROS_PER_MILLI);
+            passed = Math.min(now * MICROS_PER_MILLI, Math.max(passed + micros, madeUp));
         }
-        return passed / MICROS;
+        return passed / MICROS_PER_MILLI;
     }
 
     /** Returns the given time if it is in the future, and otherwise the time that has certainly passed. */
@@ -121,15 +121,15 @@ final class GroupTime {
     }
 
     /** Returns the later of the given time and the group's time, for deciding what is due. */
-    long orLater(Instant asked) {
+    long nowOrLater(Instant asked) {
         return Math.max(now(), asked.toEpochMilli());
     }
 
     /** Returns a warning for the operator if the group's time is far ahead of the wall clock. */
-    synchronized Optional<Damage> apart() {
+    synchronized Optional<Damage> clockSkewWarning() {
         long now = now();
         long certain = passed(now);
-        if (now - lastClock <= TOLERATED.toMillis()) {
+        if (now - lastClock <= MAX_CLOCK_SKEW.toMillis()) {
             return Optional.empty();
         }
         // The certainly passed time is close to the true time, so whichever clock is further from it is wrong.

@@ -57,18 +57,18 @@ public final class Groups {
      * Whether a group map is stored. Without one, every node is a member of the root, and may run the release of format 23, which answers
      * neither surveys nor calls for background work.
      */
-    private boolean isSpread() {
+    private boolean hasGroupMap() {
         return root.map().exists();
     }
 
     /** Returns whether a cluster of this size needs no group map. */
     boolean fitsRoot(int nodes) {
-        return !isSpread() && nodes <= GroupPlanner.GROUP_SIZE;
+        return !hasGroupMap() && nodes <= GroupPlanner.GROUP_SIZE;
     }
 
     /** The stored map, or else one that describes the root's members. It is empty on a single node. */
     public GroupMap map() {
-        return router.only().map(DirectoryGroup::members).filter(members -> !members.isEmpty()).map(peers -> {
+        return router.soleGroup().map(DirectoryGroup::members).filter(members -> !members.isEmpty()).map(peers -> {
             List<Replica> members = peers.stream().map(GroupMember::replica).toList();
             return new GroupMap(
                     members.stream().map(member -> new Node(member.name(), member.address(), false)).toList(),
@@ -77,12 +77,12 @@ public final class Groups {
     }
 
     List<Peer> nodes() {
-        return router.only().map(DirectoryGroup::members).orElseGet(
+        return router.soleGroup().map(DirectoryGroup::members).orElseGet(
                 () -> root.map().nodes().stream().map(node -> GroupMember.peer(node.name(), node.address())).toList());
     }
 
     boolean isListed(String name) {
-        return isSpread()
+        return hasGroupMap()
                 ? map().node(GroupMap.nodeOf(name)).isPresent()
                 : nodes().stream().map(Peer::name).anyMatch(name::equals);
     }
@@ -92,8 +92,8 @@ public final class Groups {
     }
 
     /** The groups that this node leads, each with its Raft term. */
-    public Map<Integer, Long> led() {
-        return router.hosted().led();
+    public Map<Integer, Long> ledTerms() {
+        return router.hosted().ledTerms();
     }
 
     /** Whether no other node has background work. */
@@ -113,12 +113,12 @@ public final class Groups {
 
     /** The one of the {@link #workers} that leads a group. Waits for an election if need be. */
     public Optional<NodeId> workerOf(int group) throws IOException {
-        return isSpread() ? Optional.of(leaderOf(group)) : Optional.empty();
+        return hasGroupMap() ? Optional.of(leaderOf(group)) : Optional.empty();
     }
 
     /** Waits until background work here sees all acknowledged settings. Without a group map, it runs where they are changed. */
     public void awaitRoot() throws ObjectStoreException.Unavailable {
-        if (isSpread()) {
+        if (hasGroupMap()) {
             root.awaitCurrent(ReadBarrier.Scope.EVERYTHING);
         }
     }
@@ -144,13 +144,13 @@ public final class Groups {
 
     /** Returns this node's tenure as the bucket's leader, or empty if another node is responsible for it. */
     public Optional<Tenure> tenure(ContainerRef bucket) throws ObjectStoreException {
-        if (!isSpread()) {
+        if (!hasGroupMap()) {
             return Optional.of(Tenure.OF_ROOT);
         }
         // The read confirms the leadership with a quorum, and notices a move.
         Versioning _ = router.read(bucket, ContainerReads::versioning);
         BucketHome home = root.home(bucket);
-        return Optional.ofNullable(led().get(home.group()))
+        return Optional.ofNullable(ledTerms().get(home.group()))
                 .map(term -> new Tenure(home.group(), term, Optional.of(bucket).filter(_ -> home.move() > 0),
                         home.move()));
     }
@@ -194,16 +194,16 @@ public final class Groups {
 
     /** Surveys the nodes, or returns empty if there are no {@link #workers}. */
     public Optional<GroupSurvey> surveyWorkers() {
-        return isSpread() ? Optional.of(survey()) : Optional.empty();
+        return hasGroupMap() ? Optional.of(survey()) : Optional.empty();
     }
 
     /** What the nodes last reported to the root's leader, which surveys them every second and raises the alarms. */
     Stream<NodeCalls.Report> reports() {
-        return isSpread() && root.leads() ? reports.stream() : Stream.empty();
+        return hasGroupMap() && root.leads() ? reports.stream() : Stream.empty();
     }
 
     /** The groups that may get buckets. */
-    List<Integer> open() {
+    List<Integer> acceptingBuckets() {
         return root.map().groups().stream().skip(1).filter(group -> group.members().size() >= GroupPlanner.GROUP_SIZE)
                 .map(Group::id).filter(id -> !root.remote(id).isDown()).toList();
     }
@@ -226,7 +226,7 @@ public final class Groups {
         }
         try {
             if (!replaced.isEmpty()) {
-                requireSpare(GroupMap.nodeOf(replaced));
+                requireRemovable(GroupMap.nodeOf(replaced));
             }
         } catch (IllegalArgumentException e) {
             throw new RefusedCall(RefusedCall.FORBIDDEN, String.valueOf(e.getMessage()));
@@ -237,12 +237,12 @@ public final class Groups {
 
     /** Joins run one at a time, because Raft rejects a second change. */
     synchronized void join(Node node, String replaced) throws IOException {
-        if (!isSpread() || !admit(node, replaced)) {
+        if (!hasGroupMap() || !admit(node, replaced)) {
             List<Peer> before = nodes();
             List<Peer> members = new ArrayList<>(before);
             members.removeIf(member -> member.name().equals(replaced) || member.name().equals(node.name()));
             members.add(GroupMember.peer(node.name(), node.address()));
-            root.replica().orElseThrow().log().change(before, members);
+            root.replica().orElseThrow().log().changeMembers(before, members);
         }
     }
 
@@ -252,22 +252,22 @@ public final class Groups {
 
     /** Takes a node out; its groups then replace it. */
     public synchronized void remove(NodeId node) throws IOException {
-        if (!isSpread()) {
+        if (!hasGroupMap()) {
             List<Peer> members = nodes();
-            root.replica().orElseThrow().log().change(members,
+            root.replica().orElseThrow().log().changeMembers(members,
                     members.stream().filter(member -> !GroupMember.nodeOf(member.name()).equals(node)).toList());
             return;
         }
-        requireSpare(node.toString());
+        requireRemovable(node.toString());
         update(current -> current.without(node.toString()));
     }
 
     /** A node's certificate is revoked as soon as it leaves the map, before its groups have replaced it. */
-    private void requireSpare(String node) {
+    private void requireRemovable(String node) {
         GroupSurvey survey = survey();
         for (Group group : map().groups()) {
             if (survey.tolerance(group) <= 0 && group.members().stream()
-                    .anyMatch(member -> member.node().equals(node) && survey.runs(member))) {
+                    .anyMatch(member -> member.node().equals(node) && survey.isRunning(member))) {
                 throw new IllegalArgumentException("metadata group " + group.id()
                         + " cannot spare node " + node + " now; run: spillway node decommission " + node);
             }
@@ -294,7 +294,7 @@ public final class Groups {
             }
         }
         for (Replica member : group.members()) {
-            if (map.node(member.node()).isPresent() && !survey.runs(member)
+            if (map.node(member.node()).isPresent() && !survey.isRunning(member)
                     && !survey.absent().contains(member.name())) {
                 throw new IllegalArgumentException("node " + member.node() + " has files of group " + id
                         + " that it has not opened; see its log. To give them up, remove that node");
@@ -306,9 +306,9 @@ public final class Groups {
 
         try {
             // Chunks of lost writes must not be swept as orphans, and another site may be ahead now.
-            new RestoreLosses(new DirectoryTexts(router), router.settings().folder())
+            new RestoreLosses(new DirectoryStateStore(router), router.settings().folder())
                     .publishRecovery(router.clock().instant());
-            for (NamespaceCommand fence : ForcedQuorum.fences(root.namespace())) {
+            for (NamespaceCommand fence : ForcedQuorum.siteFenceCommands(root.namespace())) {
                 Outcome.Applied _ = router.propose(fence).applied();
             }
         } catch (ObjectStoreException e) {
@@ -331,11 +331,11 @@ public final class Groups {
 
     private void store(GroupMap stored, GroupMap next) throws IOException {
         if (!next.equals(stored)) {
-            swap(GroupMap.SETTING, stored.text(), next.text());
+            swapSetting(GroupMap.SETTING, stored.text(), next.text());
         }
     }
 
-    void swap(String name, String expected, String value) throws IOException {
+    void swapSetting(String name, String expected, String value) throws IOException {
         try {
             Outcome.Applied _ = router.proposeHere(root.term(), new NamespaceCommand.SwapSetting(name, expected, value))
                     .applied();

@@ -17,16 +17,16 @@ public interface HealthDirectory extends RegistryDirectory, VersionRows {
     Map<ContainerRef, ContainerFiles.Damage> damages();
 
     /** Returns why the directory rejects writes, or empty if it accepts them. */
-    Optional<ContainerFiles.Damage> standstill();
+    Optional<ContainerFiles.Damage> writeBlocker();
 
     /** Returns why any node rejects writes, as last reported to the root's leader. */
-    Optional<ContainerFiles.Damage> standstillElsewhere();
+    Optional<ContainerFiles.Damage> writeBlockerOnAnyNode();
 
     /** The time of the directory's operations, by which things become due; it never goes back. */
     Instant time();
 
     /** Returns a warning while the directory's time and the wall clock are far apart. */
-    Optional<ContainerFiles.Damage> wrongClock();
+    Optional<ContainerFiles.Damage> clockSkewWarning();
 
     /** Returns the damaged namespace rows found since startup. */
     List<ContainerFiles.Damage> namespaceDamages();

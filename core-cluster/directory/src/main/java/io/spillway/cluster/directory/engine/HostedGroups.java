@@ -37,12 +37,12 @@ import org.slf4j.LoggerFactory;
 /** The replicas that run on this node. They follow the group map: a wanted replica is founded or copied, and one that is no longer listed is deleted. */
 final class HostedGroups implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HostedGroups.class);
-    private static final Duration EVERY = Duration.ofMillis(500);
+    private static final Duration RECONCILE_INTERVAL = Duration.ofMillis(500);
     /** For this long after a failure, other nodes are preferred for new replicas. */
-    private static final Duration SUSPECT = Duration.ofMinutes(10);
+    private static final Duration SUSPECT_PERIOD = Duration.ofMinutes(10);
     /** Failures in a row after which a new replica is given up. */
-    private static final int ATTEMPTS = 12;
-    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final int MAX_ATTEMPTS = 12;
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
     private final DirectorySettings settings;
     private final GroupFolders folders;
@@ -69,8 +69,8 @@ final class HostedGroups implements AutoCloseable {
         this.random = random;
         this.root = new RootView(folders, member.map(OtherMembers::new), clock, ticks);
         this.tasks = List.of(
-                PeriodicTask.diskBound("directory-root", EVERY, () -> root.refresh(replica(GroupMap.ROOT))),
-                PeriodicTask.diskBound("directory-groups", EVERY, this::reconcile));
+                PeriodicTask.diskBound("directory-root", RECONCILE_INTERVAL, () -> root.refresh(replica(GroupMap.ROOT))),
+                PeriodicTask.diskBound("directory-groups", RECONCILE_INTERVAL, this::reconcile));
         try {
             openRoot();
         } catch (IOException | RuntimeException e) {
@@ -83,7 +83,7 @@ final class HostedGroups implements AutoCloseable {
     }
 
     private void openRoot() throws IOException {
-        DirectoryCopy.finish(settings.folder());
+        DirectoryCopy.finishInstall(settings.folder());
         List<NodeAddress> seeds = root.isAlone() ? List.of() : folders.seeds();
         if (!seeds.isEmpty() && Files.exists(settings.folder())
                 && newestGeneration(seeds) > label(GroupMap.ROOT).generation()) {
@@ -91,7 +91,7 @@ final class HostedGroups implements AutoCloseable {
             folders.discard(GroupMap.ROOT);
         }
         if (seeds.isEmpty() || Files.exists(settings.folder())) {
-            root.use(open(GroupMap.ROOT));
+            root.useReplica(open(GroupMap.ROOT));
         } else {
             root.awaitCache();
         }
@@ -113,7 +113,7 @@ final class HostedGroups implements AutoCloseable {
 
     private DirectoryGroup open(int group) throws IOException {
         DirectoryGroup replica = DirectoryGroup.open(settings.withFolder(folders.of(group)),
-                root.isAlone() ? Optional.empty() : Optional.of(root.others().of(group, label(group).name())),
+                root.isAlone() ? Optional.empty() : Optional.of(root.others().forReplica(group, label(group).name())),
                 Optional.of(root).filter(_ -> group != GroupMap.ROOT), clock, ticks, random);
         if (!root.isAlone()) {
             absent.remove(replica.name());
@@ -127,12 +127,12 @@ final class HostedGroups implements AutoCloseable {
     }
 
     /** Makes a single node the first member of the root. */
-    void found(GroupMember member) throws IOException {
+    void bootstrap(GroupMember member) throws IOException {
         if (!root.isAlone()) {
             throw new IllegalStateException("this node is a member already");
         }
-        root.founded(new OtherMembers(member));
-        root.replica().orElseThrow().found(root.others());
+        root.setOtherMembers(new OtherMembers(member));
+        root.replica().orElseThrow().bootstrap(root.others());
         tasks.forEach(PeriodicTask::start);
     }
 
@@ -149,8 +149,8 @@ final class HostedGroups implements AutoCloseable {
     }
 
     /** The members that this node has no files of, or has failed to create. */
-    List<String> absent() {
-        absent.values().removeIf(since -> System.nanoTime() - since > SUSPECT.toNanos());
+    List<String> absentMembers() {
+        absent.values().removeIf(since -> System.nanoTime() - since > SUSPECT_PERIOD.toNanos());
         return List.copyOf(absent.keySet());
     }
 
@@ -160,8 +160,8 @@ final class HostedGroups implements AutoCloseable {
         return all;
     }
 
-    Optional<ContainerFiles.Damage> standstill() {
-        return running.values().stream().flatMap(replica -> replica.standstill().stream()).findFirst();
+    Optional<ContainerFiles.Damage> writeBlocker() {
+        return running.values().stream().flatMap(replica -> replica.writeBlocker().stream()).findFirst();
     }
 
     /** A folder for temporary files that each start empties. */
@@ -179,21 +179,21 @@ final class HostedGroups implements AutoCloseable {
         for (Group group : map.groups()) {
             Optional<Replica> own = group.on(self);
             Optional<DirectoryGroup> replica = replica(group.id());
-            replica.ifPresent(open -> open.catchUp().introduce(addresses(group)));
+            replica.ifPresent(open -> open.catchUp().setSeedMembers(addresses(group)));
             if (!own.map(Replica::name).equals(replica.map(DirectoryGroup::name))
                     || own.isEmpty() && stored.contains(group.id())) {
                 workers.compute(group.id(), (id, worker) -> worker != null && worker.isAlive()
                         ? worker
-                        : Thread.ofPlatform().name("directory-group-" + id).daemon().start(() -> work(id, self)));
+                        : Thread.ofPlatform().name("directory-group-" + id).daemon().start(() -> reconcileGroup(id, self)));
             } else if (!group.changing()) {
                 Optional.ofNullable(leases.remove(group.id())).ifPresent(CopySources::release);
             }
         }
     }
 
-    private void work(int id, String self) {
+    private void reconcileGroup(int id, String self) {
         try {
-            DirectoryCopy.finish(folders.of(id));
+            DirectoryCopy.finishInstall(folders.of(id));
             if (Files.exists(folders.of(id))
                     && root.map().group(id).on(self).map(Replica::name).equals(Optional.of(label(id).name()))) {
                 if (replica(id).isEmpty()) {
@@ -201,22 +201,22 @@ final class HostedGroups implements AutoCloseable {
                 }
             } else if (root.catchUp()) {
                 // A stale map must not create or delete anything.
-                change(root.map().group(id), self);
+                createOrDeleteReplica(root.map().group(id), self);
             }
         } catch (IOException | RuntimeException e) {
             if (!closed) {
                 LOG.warn("This node's replica of metadata group {} is not ready; retrying: {}", id, e.getMessage());
                 Group group = root.map().group(id);
-                if (failures.merge(id, 1, Integer::sum) % ATTEMPTS == 0) {
+                if (failures.merge(id, 1, Integer::sum) % MAX_ATTEMPTS == 0) {
                     group.on(self).filter(own -> !group.members().contains(own))
                             .ifPresent(own -> absent.put(own.name(), System.nanoTime()));
                 }
-                boolean _ = Waits.sleep(RETRY);
+                boolean _ = Waits.sleep(RETRY_DELAY);
             }
         }
     }
 
-    private void change(Group group, String self) throws IOException {
+    private void createOrDeleteReplica(Group group, String self) throws IOException {
         int id = group.id();
         Optional<Replica> own = group.on(self);
         boolean resumes = own.map(Replica::name).equals(Optional.of(label(id).name()));
@@ -227,7 +227,7 @@ final class HostedGroups implements AutoCloseable {
         if (!resumes && (Files.exists(folders.of(id)) || leases.containsKey(id))) {
             // The old replica may hold a lease, from joining or from a later copy.
             leases.remove(id);
-            new CopySources(root.others().of(id, label(id).name()), addresses(group), () -> !closed).release();
+            new CopySources(root.others().forReplica(id, label(id).name()), addresses(group), () -> !closed).release();
         }
         if (own.isEmpty()) {
             folders.discard(id);
@@ -238,10 +238,10 @@ final class HostedGroups implements AutoCloseable {
             absent.put(own.get().name(), System.nanoTime());
             throw new IOException(folders.of(id) + " is missing; the group will replace this member");
         }
-        OtherMembers others = root.others().of(id, own.get().name());
+        OtherMembers others = root.others().forReplica(id, own.get().name());
         var label = new GroupFolders.Label(own.get().name(), group.generation());
         if (group.members().isEmpty()) {
-            found(id, others.self());
+            bootstrap(id, others.self());
             folders.label(id, label);
         } else {
             if (!resumes) {
@@ -255,19 +255,19 @@ final class HostedGroups implements AutoCloseable {
                 leases.put(id, sources);
             }
         }
-        open(id).catchUp().introduce(addresses(group));
+        open(id).catchUp().setSeedMembers(addresses(group));
         LOG.info("This node holds a replica of metadata group {}, as member {}", id, label.name());
     }
 
     /** Makes this node the only member of a new group, or of one that has lost its quorum. */
-    private void found(int id, GroupMember founder) throws IOException {
+    private void bootstrap(int id, GroupMember founder) throws IOException {
         Path folder = folders.of(id);
         if (folders.label(id).isPresent() && Files.exists(folder)) {
             new ForcedQuorum(folder, clock).force(founder, random);
         } else {
             folders.discard(id);
             GroupFiles.open(settings.withFolder(folder), clock).close();
-            ReplicatedLog.found(Files.createDirectories(folder.resolve("raft")), new LogPosition(1, 0),
+            ReplicatedLog.bootstrap(Files.createDirectories(folder.resolve("raft")), new LogPosition(1, 0),
                     founder.membership());
         }
         try (WorkIndex index = WorkIndex.open(folder.resolve(FileTransfer.INDEX), false)) {
@@ -276,7 +276,7 @@ final class HostedGroups implements AutoCloseable {
                 if (Files.exists(file) && root.home(bucket).move() > 0) {
                     HandoffState.recover(file, root.home(bucket).move());
                 }
-                if (!Files.exists(file) && index.known(bucket) != WorkIndex.Known.MADE) {
+                if (!Files.exists(file) && index.fileState(bucket) != WorkIndex.FileState.MADE) {
                     // Its file went with the lost members, so it must count as damaged.
                     index.add(bucket, Optional.empty());
                 }
@@ -313,10 +313,10 @@ final class HostedGroups implements AutoCloseable {
     }
 
     private static void await(Thread worker) {
-        Waits.join(worker, RETRY);
+        Waits.join(worker, RETRY_DELAY);
     }
 
-    Map<Integer, Long> led() {
+    Map<Integer, Long> ledTerms() {
         return running.entrySet().stream().filter(group -> group.getValue().leads())
                 .collect(Collectors.toMap(Map.Entry::getKey, group -> group.getValue().term()));
     }

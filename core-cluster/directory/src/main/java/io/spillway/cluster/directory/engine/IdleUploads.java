@@ -29,13 +29,13 @@ import org.slf4j.LoggerFactory;
  */
 final class IdleUploads {
     private static final Logger LOG = LoggerFactory.getLogger(IdleUploads.class);
-    private static final int CONTAINERS = 100;
-    private static final int UPLOADS = 1000;
+    private static final int CONTAINER_PAGE_SIZE = 100;
+    private static final int UPLOAD_PAGE_SIZE = 1000;
 
     private final DirectoryRouter router;
     private final Duration idle;
     private final Instant now;
-    private final Instant before;
+    private final Instant cutoff;
     private final List<LifecyclePause> pauses;
 
     IdleUploads(DirectoryRouter router, Duration idle) {
@@ -44,13 +44,13 @@ final class IdleUploads {
         // Uploads and parts carry the directory's time, which stays ahead long after a clock jump. A clock that is
         // ahead must not age them either.
         now = Instant.ofEpochMilli(Math.min(router.time().passed(), router.clock().millis()));
-        before = now.minus(idle);
+        cutoff = now.minus(idle);
         pauses = new PolicyRows(router.namespace()).lifecyclePauses();
     }
 
     int abort() {
         int aborted = 0;
-        List<ContainerRef> page = router.index().withOpenUploads(Optional.empty(), CONTAINERS);
+        List<ContainerRef> page = router.index().withOpenUploads(Optional.empty(), CONTAINER_PAGE_SIZE);
         while (!page.isEmpty()) {
             for (ContainerRef container : page) {
                 try {
@@ -59,7 +59,7 @@ final class IdleUploads {
                     LOG.warn("idle uploads of bucket {} cannot be aborted now: {}", container, e.getMessage());
                 }
             }
-            page = router.index().withOpenUploads(Optional.of(page.getLast()), CONTAINERS);
+            page = router.index().withOpenUploads(Optional.of(page.getLast()), CONTAINER_PAGE_SIZE);
         }
         return aborted;
     }
@@ -68,18 +68,18 @@ final class IdleUploads {
         int aborted = 0;
         Optional<Deadlines> deadlines = router.read(container, ContainerReads::lifecycle)
                 .map(StoredLifecycle::deadlines);
-        boolean rests = deadlines.isPresent() && router.namespace().byRef(container).filter(
+        boolean paused = deadlines.isPresent() && router.namespace().byRef(container).filter(
                 entry -> pauses.stream().anyMatch(pause -> pause.covers(entry.account(), container))).isPresent();
         Optional<String> key = Optional.of("");
         Optional<UploadId> upload = Optional.empty();
         while (key.isPresent()) {
-            UploadListRequest request = new UploadListRequest("", "", key.get(), upload, UPLOADS);
+            UploadListRequest request = new UploadListRequest("", "", key.get(), upload, UPLOAD_PAGE_SIZE);
             UploadListing page = router.read(container, reads -> reads.uploads(request));
             for (UploadListing.Upload open : page.uploads()) {
                 Optional<Deadline> deadline = deadlines
                         .flatMap(rules -> rules.abort(open.key().value(), open.begun()));
                 if (deadline.isPresent()
-                        ? !rests && !deadline.get().at().isAfter(now)
+                        ? !paused && !deadline.get().at().isAfter(now)
                         : isIdle(container, open)) {
                     aborted += abort(container, open, deadline) ? 1 : 0;
                 }
@@ -92,7 +92,7 @@ final class IdleUploads {
 
     private boolean abort(ContainerRef container, UploadListing.Upload open, Optional<Deadline> deadline) {
         boolean aborted = router.propose(new AbortUpload(container, open.id(),
-                deadline.isPresent() ? Optional.empty() : Optional.of(before))) instanceof Outcome.Applied;
+                deadline.isPresent() ? Optional.empty() : Optional.of(cutoff))) instanceof Outcome.Applied;
         if (aborted) {
             LOG.info("the multipart upload {} of {} in bucket {} is aborted: {}", open.id(), open.key(), container,
                     deadline.map(due -> "rule \"" + due.rule() + "\" of the bucket's lifecycle configuration requires it")
@@ -102,10 +102,10 @@ final class IdleUploads {
     }
 
     private boolean isIdle(ContainerRef container, UploadListing.Upload open) throws ObjectStoreException {
-        if (!open.begun().isBefore(before)) {
+        if (!open.begun().isBefore(cutoff)) {
             return false;
         }
         List<PartStat> parts = router.read(container, reads -> reads.parts(open.id(), 0, Integer.MAX_VALUE));
-        return parts.stream().allMatch(part -> part.modified().isBefore(before));
+        return parts.stream().allMatch(part -> part.modified().isBefore(cutoff));
     }
 }

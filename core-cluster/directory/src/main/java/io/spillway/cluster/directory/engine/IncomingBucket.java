@@ -32,7 +32,7 @@ import io.spillway.cluster.link.RefusedCall;
  * freezes it. All members stop at that entry, so they adopt equal rows.
  */
 final class IncomingBucket {
-    private static final Duration WAIT = Duration.ofSeconds(1);
+    private static final Duration STAGE_TIMEOUT = Duration.ofSeconds(1);
 
     private final Move move;
     private final DirectoryGroup destination;
@@ -40,7 +40,7 @@ final class IncomingBucket {
     private final CopySources sources;
     private final Path file;
     private CompletableFuture<Boolean> round = CompletableFuture.completedFuture(false);
-    private long reached = -1;
+    private long reachedIndex = -1;
     private volatile boolean cancelled;
 
     record Move(ContainerRef bucket, long number, int source) {}
@@ -50,8 +50,8 @@ final class IncomingBucket {
         this.destination = destination;
         this.source = source.leader();
         this.sources = source.sources("move-" + UUID.randomUUID(),
-                () -> !cancelled && !destination.isClosed() && destination.room().forBytes());
-        this.file = FileTransfer.scratch(destination.settings().folder());
+                () -> !cancelled && !destination.isClosed() && destination.diskSpace().hasSpaceForInline());
+        this.file = FileTransfer.newScratchFile(destination.settings().folder());
     }
 
     boolean isFor(Move other) {
@@ -69,11 +69,11 @@ final class IncomingBucket {
                 round = CompletableFuture.supplyAsync(() -> advance(frozen),
                         Thread.ofPlatform().name("directory-incoming").daemon()::start);
             }
-            return round.get(WAIT.toMillis(), TimeUnit.MILLISECONDS) || !frozen;
+            return round.get(STAGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) || !frozen;
         } catch (TimeoutException _) {
             return false;
         } catch (ExecutionException e) {
-            throw new RefusedCall(RefusedCall.FAILED,
+            throw new RefusedCall(RefusedCall.INTERNAL_ERROR,
                     String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -86,7 +86,7 @@ final class IncomingBucket {
             if (!frozen) {
                 sources.leaseIfDue();
             }
-            if (reached < 0) {
+            if (reachedIndex < 0) {
                 fetch();
             }
             boolean complete = catchUp();
@@ -95,14 +95,14 @@ final class IncomingBucket {
             }
             Database.sync(file);
             if (complete) {
-                Path ready = ready(destination.files(), move.bucket, move.number);
+                Path ready = stagedPath(destination.files(), move.bucket, move.number);
                 Files.move(file, ready, StandardCopyOption.ATOMIC_MOVE);
                 Database.syncFolderOf(ready);
                 Thread.startVirtualThread(sources::release);
             }
             return complete;
         } catch (IOException e) {
-            throw new UncheckedIOException(e instanceof InterruptedIOException && !destination.room().forBytes()
+            throw new UncheckedIOException(e instanceof InterruptedIOException && !destination.diskSpace().hasSpaceForInline()
                     ? "its metadata disk is nearly full; free some space, or name another group"
                     : e.getMessage(), e);
         }
@@ -112,10 +112,10 @@ final class IncomingBucket {
         long base = source.applied();
         sources.fetch(move.bucket.value(), base, OptionalLong.empty(), file);
         try (ContainerFile copy = ContainerFile.open(file, move.bucket)) {
-            if (!copy.handoff().serves()) {
+            if (!copy.handoff().isServing()) {
                 throw new IOException("the bucket was frozen before this node had a copy");
             }
-            reached = Math.max(base, copy.appliedIndex());
+            reachedIndex = Math.max(base, copy.appliedIndex());
         }
     }
 
@@ -123,14 +123,14 @@ final class IncomingBucket {
         try (ContainerFile copy = ContainerFile.open(file, move.bucket)) {
             LeaderCalls.Entries next;
             do {
-                next = source.entries(move.bucket, reached);
+                next = source.entries(move.bucket, reachedIndex);
                 for (RootFeed.Entry entry : next.entries()) {
                     ContainerFile.Applied _ = copy.apply(entry.position(), entry.decoded());
                     if (copy.handoff().equals(new HandoffState(move.number, Step.FREEZE))) {
                         return true;
                     }
                 }
-                reached = next.reached();
+                reachedIndex = next.reached();
             } while (!next.last() && !cancelled);
             return false;
         }
@@ -146,21 +146,21 @@ final class IncomingBucket {
         }, Thread::startVirtualThread);
     }
 
-    private static Path ready(GroupFiles files, ContainerRef bucket, long move) {
+    private static Path stagedPath(GroupFiles files, ContainerRef bucket, long move) {
         return files.index().logged().path().resolveSibling("incoming-" + bucket.value() + "-" + move + ".db");
     }
 
     /** Puts the file in place to which a step is then applied. A replay finds it there, and changes nothing. */
     static void beforeApply(GroupFiles files, Handoff handoff, LogPosition position) {
         ContainerRef bucket = handoff.container();
-        Path ready = ready(files, bucket, handoff.move());
+        Path ready = stagedPath(files, bucket, handoff.move());
         LogPosition before = new LogPosition(position.term(), position.index() - 1);
         Predicate<Predicate<ContainerFile>> fileIs = state -> files.containers().exists(bucket)
                 && files.containers().use(bucket, file -> file.appliedIndex() < position.index() && state.test(file));
         switch (handoff.step()) {
             case EXPECT -> {
                 if (fileIs.test(file -> file.work().dropped()) || !files.containers().exists(bucket)
-                        && files.index().known(bucket) != WorkIndex.Known.MADE
+                        && files.index().fileState(bucket) != WorkIndex.FileState.MADE
                         && !files.index().isAhead(bucket, position.index())) {
                     Path placeholder = ready.resolveSibling("incoming.db");
                     delete(placeholder);
@@ -185,7 +185,7 @@ final class IncomingBucket {
         try {
             Database.deleteWithCompanions(file);
         } catch (IOException e) {
-            throw VolumeFailedException.making(file, e);
+            throw VolumeFailedException.ofCreateFailure(file, e);
         }
     }
 }

@@ -27,7 +27,7 @@ public interface MemberDirectory extends SharedState {
     void handOver();
 
     /** Transfers the root's leadership to a node that matches the predicate. */
-    void handOver(Predicate<NodeId> suits);
+    void handOver(Predicate<NodeId> eligible);
 
     /** Gives up the leadership of every group. */
     void handOverAll();
@@ -40,7 +40,7 @@ public interface MemberDirectory extends SharedState {
     void join(GroupMember joining, List<NodeAddress> members, String replaced) throws IOException;
 
     /** Waits until this node has reached a quorum. Returns at once on a single node. */
-    void awaitOthers() throws IOException;
+    void awaitQuorum() throws IOException;
 
     /** Returns whether this node has applied everything acknowledged anywhere, after a short wait if necessary. */
     boolean isCurrent();
@@ -49,5 +49,5 @@ public interface MemberDirectory extends SharedState {
     long appliedIndex();
 
     /** Waits until an entry is applied on this node; returns false on timeout. */
-    boolean awaitApplied(long index, Duration patience);
+    boolean awaitApplied(long index, Duration timeout);
 }

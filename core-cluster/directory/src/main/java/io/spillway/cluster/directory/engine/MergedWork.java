@@ -60,13 +60,13 @@ final class MergedWork implements WorkQueries {
     public boolean isDrained(ContainerRef ref) {
         BucketHome home = router.root().home(ref);
         return home.phase() == BucketHome.Phase.SETTLED
-                && ask(home.group(), index -> index.isDrained(ref)).orElse(false);
+                && queryGroup(home.group(), index -> index.isDrained(ref)).orElse(false);
     }
 
     /** Only groups that answer count: a run for the others could do nothing but raise a false alarm. */
     boolean anyLifecycle() {
-        return router.root().map().groups().stream().map(Group::id).filter(router::lists)
-                .anyMatch(group -> ask(group, index -> !index.withLifecycle(Optional.empty(), 1).isEmpty())
+        return router.root().map().groups().stream().map(Group::id).filter(router::isInScope)
+                .anyMatch(group -> queryGroup(group, index -> !index.withLifecycle(Optional.empty(), 1).isEmpty())
                         .orElse(false));
     }
 
@@ -74,18 +74,18 @@ final class MergedWork implements WorkQueries {
             Optional<ContainerRef> after, int limit) {
         return router.page(last -> {
             Optional<ContainerRef> from = last.or(() -> after);
-            return router.root().map().groups().stream().map(Group::id).filter(router::lists)
+            return router.root().map().groups().stream().map(Group::id).filter(router::isInScope)
                     .gather(Gatherers.mapConcurrent(GroupMap.MAX_NODES,
-                            group -> ask(group, index -> query.apply(index, from))
+                            group -> queryGroup(group, index -> query.apply(index, from))
                                     .orElseGet(() -> router.namespace().groups().buckets(group, from, limit))))
                     .flatMap(List::stream).distinct().sorted(Comparator.comparing(ContainerRef::value)).limit(limit)
                     .toList();
         }, Function.identity(), limit);
     }
 
-    private <T> Optional<T> ask(int group, Function<WorkQueries, T> query) {
+    private <T> Optional<T> queryGroup(int group, Function<WorkQueries, T> query) {
         try {
-            return Optional.of(query.apply(router.local(group).<WorkQueries>map(local -> local.files().index())
+            return Optional.of(query.apply(router.localReplica(group).<WorkQueries>map(local -> local.files().index())
                     .orElseGet(() -> RemoteCalls.client(WorkQueries.class,
                             request -> router.root().remote(group).call(GroupService.WORK, request,
                                     RemoteGroup.TIMEOUT)))));

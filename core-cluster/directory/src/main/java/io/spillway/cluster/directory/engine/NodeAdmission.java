@@ -22,15 +22,15 @@ public final class NodeAdmission {
             throws IOException {
         try (OtherMembers others = new OtherMembers(joining)) {
             LeaderCalls leader = RemoteCalls.client(LeaderCalls.class, request -> {
-                try (NodeClient.Answer answer = others.askLeader(nodes, GroupService.LEADER, request,
-                        Directory.PATIENCE)) {
+                try (NodeClient.StreamedResponse answer = others.askLeader(nodes, GroupService.LEADER, request,
+                        Directory.PROPOSAL_TIMEOUT)) {
                     return answer.body().readAllBytes();
                 }
             });
             new CopySources(others, nodes, () -> true).retry("Joining the cluster", () -> {
                 try {
                     if (leader.admit(joining.node(), replaced)) {
-                        folders.seed(nodes);
+                        folders.writeSeeds(nodes);
                     }
                 } catch (RefusedCall e) {
                     // A format 23 leader has no group map.
@@ -51,10 +51,10 @@ public final class NodeAdmission {
         Node self = root.others().self().node();
         Optional<Node> listed = map.node(self.id()).filter(node -> node.name().equals(self.name()));
         if (listed.isEmpty() && root.map().exists()) {
-            throw new IOException(OtherMembers.REMOVED);
+            throw new IOException(OtherMembers.REMOVED_MESSAGE);
         }
         if (listed.filter(node -> node.storageOnly() != self.storageOnly()).isPresent()) {
-            boolean _ = root.remote(GroupMap.ROOT).leader(Directory.PATIENCE).admit(self, "");
+            boolean _ = root.remote(GroupMap.ROOT).leader(Directory.PROPOSAL_TIMEOUT).admit(self, "");
         }
     }
 

@@ -14,15 +14,15 @@ import org.slf4j.LoggerFactory;
 /** Removes expired operation outcomes from idle containers. Busy ones remove theirs with each write. */
 final class OperationTrimmer {
     private static final Logger LOG = LoggerFactory.getLogger(OperationTrimmer.class);
-    private static final int PAGE = 1000;
+    private static final int PAGE_SIZE = 1000;
 
     private OperationTrimmer() {}
 
     static void run(DirectoryRouter router, Instant now) {
-        List<ContainerRef> page = router.activeRefs(Optional.empty(), PAGE);
+        List<ContainerRef> page = router.activeRefs(Optional.empty(), PAGE_SIZE);
         while (!page.isEmpty() && router.level().isAtLeast(FormatLevel.V24)) {
             page.forEach(container -> trim(router, container, now));
-            page = router.activeRefs(Optional.of(page.getLast()), PAGE);
+            page = router.activeRefs(Optional.of(page.getLast()), PAGE_SIZE);
         }
     }
 

@@ -21,9 +21,9 @@ import io.spillway.cluster.link.RefusedCall;
 
 /** The client through which this member calls the other members of its group. */
 final class OtherMembers implements AutoCloseable {
-    static final String REMOVED = "the other nodes have removed or replaced this one. To use this machine again, empty its data directory and join again; \"spillway node invite\" on another node shows how";
+    static final String REMOVED_MESSAGE = "the other nodes have removed or replaced this one. To use this machine again, empty its data directory and join again; \"spillway node invite\" on another node shows how";
     /** Added to the time that the other node itself waits. */
-    private static final Duration MARGIN = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT_MARGIN = Duration.ofSeconds(2);
 
     private final GroupMember self;
     /** One client per member seen since startup. */
@@ -43,12 +43,12 @@ final class OtherMembers implements AutoCloseable {
     }
 
     /** Returns the client for the named replica of a group, sharing these connections. */
-    OtherMembers of(int id, String replica) {
+    OtherMembers forReplica(int id, String replica) {
         return new OtherMembers(self.named(replica), id, true, clients);
     }
 
     /** Returns the client with which a non-member calls a group. One of its members may run on this node. */
-    OtherMembers outside(int id) {
+    OtherMembers asNonMember(int id) {
         return new OtherMembers(self, id, false, clients);
     }
 
@@ -88,15 +88,15 @@ final class OtherMembers implements AutoCloseable {
      * @return empty if nothing was proposed, because there is no leader or it has stepped down
      * @throws IOException if no response arrived
      */
-    Optional<Outcome> propose(ReplicatedLog log, String path, Operation operation, Duration patience)
+    Optional<Outcome> propose(ReplicatedLog log, String path, Operation operation, Duration timeout)
             throws IOException {
         Optional<NodeClient> leader = leader(log);
         if (leader.isEmpty()) {
             return Optional.empty();
         }
         try {
-            byte[] answer = leader.get().call("POST", path(path + "?patience=" + Math.max(1, patience.toMillis())),
-                    CommandCodec.encode(operation), patience.plus(MARGIN));
+            byte[] answer = leader.get().call("POST", path(path + "?patience=" + Math.max(1, timeout.toMillis())),
+                    CommandCodec.encode(operation), timeout.plus(TIMEOUT_MARGIN));
             return Optional.of(CommandCodec.decodeOutcome(answer));
         } catch (RefusedCall e) {
             if (e.status() == RefusedCall.CONFLICT) {
@@ -120,19 +120,19 @@ final class OtherMembers implements AutoCloseable {
     }
 
     /** Sends a request to each member in turn until the leader accepts it. */
-    NodeClient.Answer askLeader(List<NodeAddress> members, String path, Duration patience) throws IOException {
-        return askLeader(members, path, new byte[0], patience);
+    NodeClient.StreamedResponse askLeader(List<NodeAddress> members, String path, Duration timeout) throws IOException {
+        return askLeader(members, path, new byte[0], timeout);
     }
 
-    NodeClient.Answer askLeader(List<NodeAddress> members, String path, byte[] body, Duration patience)
+    NodeClient.StreamedResponse askLeader(List<NodeAddress> members, String path, byte[] body, Duration timeout)
             throws IOException {
         IOException last = new ConnectException("there is no other node");
         for (NodeAddress address : members) {
             if (!isSelf(address)) {
                 try {
-                    return client(address).open(body.length == 0 ? "GET" : "POST", path(path), body, patience);
+                    return client(address).open(body.length == 0 ? "GET" : "POST", path(path), body, timeout);
                 } catch (IOException e) {
-                    last = moreTelling(last, e);
+                    last = moreInformative(last, e);
                 }
             }
         }
@@ -140,7 +140,7 @@ final class OtherMembers implements AutoCloseable {
     }
 
     /** Prefers the leader's refusal to a failed transfer, and that to a member that is down, busy or not the leader. */
-    static IOException moreTelling(IOException earlier, IOException later) {
+    static IOException moreInformative(IOException earlier, IOException later) {
         return weight(later) >= weight(earlier) ? later : earlier;
     }
 
@@ -159,8 +159,8 @@ final class OtherMembers implements AutoCloseable {
     }
 
     boolean isRemoved(List<NodeAddress> nodes) {
-        try (NodeClient.Answer answer = askLeader(nodes,
-                DirectoryService.MEMBER + "?name=" + self.name(), MARGIN)) {
+        try (NodeClient.StreamedResponse answer = askLeader(nodes,
+                DirectoryService.MEMBER + "?name=" + self.name(), TIMEOUT_MARGIN)) {
             return new String(answer.body().readAllBytes(), StandardCharsets.US_ASCII).equals("false");
         } catch (IOException _) {
             return false;

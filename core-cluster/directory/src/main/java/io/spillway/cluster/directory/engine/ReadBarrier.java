@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-import io.spillway.cluster.directory.raft.JointQuestion;
+import io.spillway.cluster.directory.raft.CoalescedRead;
 import io.spillway.cluster.directory.raft.ProposalOutcomeUnknown;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.link.RefusedCall;
@@ -21,7 +21,7 @@ final class ReadBarrier {
     /** Bounds the wait for a leader that may be frozen. */
     static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private final JointQuestion<Optional<Index>> leaderIndex;
+    private final CoalescedRead<Optional<Index>> leaderIndex;
 
     /** Selects the state that must be current before the caller reads. */
     enum Scope {
@@ -55,7 +55,7 @@ final class ReadBarrier {
 
     /** @param askLeader blocks; empty if the leader gave no index */
     ReadBarrier(Supplier<Optional<Index>> askLeader) {
-        leaderIndex = new JointQuestion<>(() -> CompletableFuture.supplyAsync(askLeader, Thread::startVirtualThread),
+        leaderIndex = new CoalescedRead<>(() -> CompletableFuture.supplyAsync(askLeader, Thread::startVirtualThread),
                 TIMEOUT);
     }
 
@@ -65,7 +65,7 @@ final class ReadBarrier {
             return false;
         }
         try {
-            return leaderIndex.ask().get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).filter(
+            return leaderIndex.read().get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).filter(
                     index -> log.appliedIndex() >= (scope == Scope.SETTINGS ? index.settings : index.everything))
                     .isPresent();
         } catch (ExecutionException | TimeoutException _) {

@@ -15,20 +15,20 @@ final class RecentUsage {
 
     private final Map<ContainerRef, ContainerReads.Counted> buckets = new LinkedHashMap<>();
 
-    synchronized void applied(ContainerRef bucket, ContainerFile.Applied result) {
+    synchronized void recordApplied(ContainerRef bucket, ContainerFile.Applied result) {
         if (result.work().uncounted() && (buckets.size() < MAX_BUCKETS || buckets.containsKey(bucket))) {
             buckets.put(bucket, result.usage());
         } else {
-            forget(bucket);
+            remove(bucket);
         }
     }
 
-    synchronized void forget(ContainerRef bucket) {
+    synchronized void remove(ContainerRef bucket) {
         buckets.remove(bucket);
     }
 
     /** Removes and returns the counts that have waited longest. */
-    synchronized Map<ContainerRef, ContainerReads.Counted> take(int limit) {
+    synchronized Map<ContainerRef, ContainerReads.Counted> removeOldest(int limit) {
         Map<ContainerRef, ContainerReads.Counted> taken = buckets.entrySet().stream().limit(limit)
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
         taken.keySet().forEach(buckets::remove);

@@ -49,7 +49,7 @@ public interface RegistryDirectory extends SharedState, ContainerEntries {
     List<SealedWebhook> webhooks();
 
     /** Returns the events that were not delivered to a webhook, newest first. */
-    List<MissedEvent> missed(String webhook);
+    List<MissedEvent> missedEvents(String webhook);
 
     PolicyRows policies();
 }

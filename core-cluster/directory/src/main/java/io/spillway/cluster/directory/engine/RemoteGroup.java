@@ -36,7 +36,7 @@ final class RemoteGroup {
 
     RemoteGroup(int id, OtherMembers node, Supplier<List<NodeAddress>> members, BooleanSupplier open) {
         this.id = id;
-        this.others = node.outside(id);
+        this.others = node.asNonMember(id);
         this.members = members;
         this.open = open;
     }
@@ -60,7 +60,7 @@ final class RemoteGroup {
 
     /** @param holder of the lease on the group's log */
     CopySources sources(String holder, BooleanSupplier wanted) {
-        return new CopySources(others.of(id, holder).outside(id),
+        return new CopySources(others.forReplica(id, holder).asNonMember(id),
                 Stream.concat(Stream.ofNullable(leader), members.get().stream()).toList(), wanted);
     }
 
@@ -73,14 +73,14 @@ final class RemoteGroup {
                 if (known != null) {
                     return others.client(known).call("POST", others.path(path), body, timeout);
                 }
-                search();
+                searchForLeader();
             } catch (RefusedCall e) {
                 if (e.status() != RefusedCall.CONFLICT && e.status() != RefusedCall.BUSY) {
                     throw e;
                 }
-                search();
+                searchForLeader();
             } catch (IOException e) {
-                search();
+                searchForLeader();
                 throw e;
             }
         } while (!isDown() && deadline - System.nanoTime() > 0 && DirectoryGroup.pause());
@@ -88,7 +88,7 @@ final class RemoteGroup {
     }
 
     /** Probes all members in parallel, so that an unresponsive one delays nothing. */
-    private void search() {
+    private void searchForLeader() {
         if (failingSince.compareAndSet(null, System.nanoTime())) {
             leader = null;
             Thread.ofVirtual().name("directory-leader-search").start(() -> {

@@ -38,7 +38,7 @@ public final class ReverseDirectory {
     }
 
     /** The next metachunks with a file on one of the volumes. A container without an index returns its other metachunks too. */
-    public List<Copies> on(Set<VolumeId> volumes, ContainerRef container, String owner, int index, int limit)
+    public List<Copies> pageOnVolumes(Set<VolumeId> volumes, ContainerRef container, String owner, int index, int limit)
             throws ObjectStoreException {
         return router.read(container, reads -> reads.holdings()
                 .map(all -> reads.held(all.stream().filter(holding -> volumes.contains(holding.volume())).toList(),
@@ -47,7 +47,7 @@ public final class ReverseDirectory {
     }
 
     /** Indexes one more page of a container. Returns false when it is complete, or cannot be indexed now. */
-    public boolean fill(ContainerRef container) {
+    public boolean indexNextPage(ContainerRef container) {
         return router.propose(new UpkeepCommand.IndexChunks(container)) instanceof Outcome.Moved moved
                 && moved.versions() > 0;
     }

@@ -17,7 +17,7 @@ import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
-import io.spillway.cluster.directory.raft.JointQuestion;
+import io.spillway.cluster.directory.raft.CoalescedRead;
 import io.spillway.cluster.directory.sqlite.Database;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,9 +25,9 @@ import org.slf4j.LoggerFactory;
 /** The copy of {@code directory.db} on a node outside the root group. It is fetched at each start, and then follows the root's changes. */
 final class RootCache implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RootCache.class);
-    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration LONG_POLL_TIMEOUT = Duration.ofSeconds(1);
     /** Bounds the calls of one node, however often the root changes. */
-    private static final Duration GAP = Duration.ofMillis(200);
+    private static final Duration REFRESH_INTERVAL = Duration.ofMillis(200);
     /** Negative, and never repeated in a process, so it differs from every count of a replica or another cache. */
     private static final AtomicLong REGISTRY_STAMPS = new AtomicLong(-1);
 
@@ -35,9 +35,9 @@ final class RootCache implements AutoCloseable {
     private final Path folder;
     private final Clock clock;
     private final GroupTime time;
-    private final JointQuestion<Boolean> barrier = new JointQuestion<>(
-            () -> CompletableFuture.supplyAsync(() -> refresh(Duration.ZERO), Thread::startVirtualThread), POLL);
-    private final PeriodicTask follower = PeriodicTask.of("directory-cache", GAP, () -> refresh(POLL));
+    private final CoalescedRead<Boolean> barrier = new CoalescedRead<>(
+            () -> CompletableFuture.supplyAsync(() -> refresh(Duration.ZERO), Thread::startVirtualThread), LONG_POLL_TIMEOUT);
+    private final PeriodicTask follower = PeriodicTask.of("directory-cache", REFRESH_INTERVAL, () -> refresh(LONG_POLL_TIMEOUT));
     private volatile NamespaceFile file;
     private volatile RootFeed.Update last;
     private volatile long confirmedAt = System.nanoTime();
@@ -112,7 +112,7 @@ final class RootCache implements AutoCloseable {
     boolean catchUp() {
         long deadline = System.nanoTime() + RemoteGroup.DOWN_AFTER.toNanos();
         do {
-            if (barrier.ask().copy().orTimeout(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
+            if (barrier.read().copy().orTimeout(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)
                     .exceptionally(_ -> false).join()) {
                 return true;
             }
@@ -124,7 +124,7 @@ final class RootCache implements AutoCloseable {
         return file;
     }
 
-    RootFeed.Update last() {
+    RootFeed.Update lastUpdate() {
         return last;
     }
 

@@ -15,7 +15,7 @@ import io.spillway.cluster.directory.raft.LogPosition;
 /** The root's latest changes of {@code directory.db}, for the nodes that cache that file. */
 final class RootFeed {
     /** Minutes of usage counts. A cache that is further behind fetches the file. */
-    private static final long KEPT_BYTES = 8 << 20;
+    private static final long MAX_RETAINED_BYTES = 8 << 20;
 
     private final NavigableMap<Long, Entry> entries = new TreeMap<>();
     private long bytes;
@@ -45,7 +45,7 @@ final class RootFeed {
     synchronized void add(Entry entry, boolean wanted) {
         if (entry.position.index() > floor && entries.putIfAbsent(entry.position.index(), entry) == null) {
             bytes += entry.size();
-            while (bytes > (wanted ? KEPT_BYTES : 0)) {
+            while (bytes > (wanted ? MAX_RETAINED_BYTES : 0)) {
                 floor = entries.firstKey();
                 bytes -= entries.pollFirstEntry().getValue().size();
             }
@@ -53,7 +53,7 @@ final class RootFeed {
         }
     }
 
-    synchronized Optional<List<Entry>> after(long index, Duration wait) throws InterruptedIOException {
+    synchronized Optional<List<Entry>> entriesAfter(long index, Duration wait) throws InterruptedIOException {
         try {
             long deadline = System.nanoTime() + wait.toNanos();
             while (index >= floor && entries.higherKey(index) == null && deadline - System.nanoTime() > 0) {

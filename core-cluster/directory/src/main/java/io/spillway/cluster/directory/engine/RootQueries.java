@@ -16,7 +16,7 @@ import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.Directory;
 import io.spillway.cluster.directory.SealedSite;
@@ -58,12 +58,12 @@ public abstract sealed class RootQueries
 
     @Override
     public List<ContainerEntry> containersOf(AccountName account) {
-        return router.namespace().listed(account);
+        return router.namespace().containersOf(account);
     }
 
     @Override
-    public KeptTexts texts() {
-        return new DirectoryTexts(router);
+    public StateStore stateStore() {
+        return new DirectoryStateStore(router);
     }
 
     @Override
@@ -165,8 +165,8 @@ public abstract sealed class RootQueries
     }
 
     @Override
-    public List<MissedEvent> missed(String webhook) {
-        return router.namespace().missed(webhook);
+    public List<MissedEvent> missedEvents(String webhook) {
+        return router.namespace().missedEvents(webhook);
     }
 
     /** Whether the directory holds anything that only the master key opens. */

@@ -32,9 +32,9 @@ final class RootView implements AutoCloseable {
      */
     static final Duration LEASE = Duration.ofMinutes(5);
     private static final Logger LOG = LoggerFactory.getLogger(RootView.class);
-    private static final Duration START_LIMIT = Duration.ofMinutes(10);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
     /** Nodes outside the known root that a search also asks, in case all members have changed. */
-    private static final int GUESSES = 3;
+    private static final int EXTRA_PROBED_NODES = 3;
 
     private final GroupFolders folders;
     private final Clock clock;
@@ -70,7 +70,7 @@ final class RootView implements AutoCloseable {
         return source instanceof Member(DirectoryGroup replica) ? Optional.of(replica) : Optional.empty();
     }
 
-    void use(DirectoryGroup replica) {
+    void useReplica(DirectoryGroup replica) {
         confirmedAt = System.nanoTime();
         replace(new Member(replica));
     }
@@ -96,11 +96,11 @@ final class RootView implements AutoCloseable {
 
     /** Waits at startup until a node without a root replica has fetched its cache. */
     void awaitCache() throws IOException {
-        long deadline = System.nanoTime() + START_LIMIT.toNanos();
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         for (int attempt = 0; !useCache(); attempt++) {
             if (attempt % 10 == 0) {
                 if (others().isRemoved(seeds)) {
-                    throw new IOException(OtherMembers.REMOVED);
+                    throw new IOException(OtherMembers.REMOVED_MESSAGE);
                 }
                 LOG.info("Waiting for a quorum of the root group's members");
             }
@@ -115,7 +115,7 @@ final class RootView implements AutoCloseable {
         GroupMap map = map();
         List<NodeAddress> addresses = map.nodes().stream().map(node -> NodeAddress.parse(node.address())).toList();
         if (map.exists() && !addresses.equals(seeds)) {
-            folders.seed(addresses);
+            folders.writeSeeds(addresses);
             seeds = addresses;
         }
         // Without a map, only a member that hears of no leader can have missed its demotion.
@@ -125,7 +125,7 @@ final class RootView implements AutoCloseable {
         DirectoryGroup replica = hosted.get();
         if (map.exists() && (replica.leads() || map.group(GroupMap.ROOT).wanted().stream()
                 .anyMatch(wanted -> wanted.name().equals(replica.name()))) && replica.isCurrent()) {
-            use(replica);
+            useReplica(replica);
         } else if (replica().isPresent()) {
             boolean _ = useCache();
         }
@@ -139,7 +139,7 @@ final class RootView implements AutoCloseable {
         return others.orElseThrow(() -> new IllegalStateException("this node is alone"));
     }
 
-    void founded(OtherMembers node) {
+    void setOtherMembers(OtherMembers node) {
         others = Optional.of(node);
     }
 
@@ -160,7 +160,7 @@ final class RootView implements AutoCloseable {
                     replica -> replica.members().forEach(member -> found.add(GroupMember.addressOf(member))));
             List<NodeAddress> guesses = new ArrayList<>(seeds);
             Collections.shuffle(guesses);
-            guesses.stream().limit(GUESSES).forEach(found::add);
+            guesses.stream().limit(EXTRA_PROBED_NODES).forEach(found::add);
         }
         return found;
     }
@@ -194,12 +194,12 @@ final class RootView implements AutoCloseable {
     long term() {
         return switch (source()) {
             case Member(DirectoryGroup replica) -> replica.term();
-            case Cached(RootCache cache) -> cache.last().term();
+            case Cached(RootCache cache) -> cache.lastUpdate().term();
         };
     }
 
     /** Whether no root leader of a later term is known here. */
-    boolean admits(long term) {
+    boolean acceptsTerm(long term) {
         return highestTerms.merge(generation(), Math.max(term, term()), Math::max) == term;
     }
 
@@ -212,7 +212,7 @@ final class RootView implements AutoCloseable {
     Optional<String> leader() {
         Optional<String> member = switch (source()) {
             case Member(DirectoryGroup replica) -> replica.leader();
-            case Cached(RootCache cache) -> Optional.of(cache.last().leader())
+            case Cached(RootCache cache) -> Optional.of(cache.lastUpdate().leader())
                     .filter(_ -> confirmedWithin(RemoteGroup.DOWN_AFTER));
         };
         return member.map(name -> map().node(GroupMap.nodeOf(name)).map(Node::name).orElse(name));

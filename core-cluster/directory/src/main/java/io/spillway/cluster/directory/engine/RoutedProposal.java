@@ -79,7 +79,7 @@ final class RoutedProposal {
             return new Outcome.Refused(new Refusal.Busy("another node is the leader now"));
         }
         Duration slice = root.map().exists() && left.compareTo(RemoteGroup.TIMEOUT) > 0 ? RemoteGroup.TIMEOUT : left;
-        Optional<DirectoryGroup> local = router.local(group);
+        Optional<DirectoryGroup> local = router.localReplica(group);
         if (local.isPresent()) {
             return local.get().proposals().propose(id, origin, command, slice,
                     group == GroupMap.ROOT ? rootTerm : OptionalLong.empty());
@@ -93,7 +93,7 @@ final class RoutedProposal {
 
     /** Sends the operation once to a route of the group's leader. */
     Outcome forward(int group, String route, Duration timeout) {
-        byte[] operation = CommandCodec.encode(root.time().operation(id, origin, command).at(router.level()));
+        byte[] operation = CommandCodec.encode(root.time().operation(id, origin, command).withLevel(router.level()));
         int limit = router.settings().log().maxEntryBytes();
         if (operation.length > limit) {
             return new Outcome.Refused(new Refusal.TooLarge(operation.length, limit));

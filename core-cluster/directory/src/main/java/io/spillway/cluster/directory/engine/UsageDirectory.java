@@ -19,7 +19,7 @@ public interface UsageDirectory extends Proposer, ContainerEntries {
      * Returns an account's usage for each limit. Objects and bytes are as of the last count, and parts of open uploads
      * count as bytes.
      */
-    Map<Limit, Long> holdings(AccountName account);
+    Map<Limit, Long> usageByLimit(AccountName account);
 
     /**
      * Counts what containers hold, where it has changed since the last count. One thread at a time, so that the latest count is the last.
@@ -47,7 +47,7 @@ public interface UsageDirectory extends Proposer, ContainerEntries {
 
     /**
      * A view whose lists of buckets and of work contain only the buckets of groups that this node leads. Without a group map they contain
-     * all, so callers also check {@link Groups#led}.
+     * all, so callers also check {@link Groups#ledTerms}.
      */
     UsageDirectory led();
 }

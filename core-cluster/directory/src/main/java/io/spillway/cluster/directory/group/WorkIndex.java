@@ -46,19 +46,19 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
                             INSERT INTO clock VALUES (1, 0, 0)"""),
             List.of());
     /** An idle group stores its time at most this often. */
-    private static final Duration IDLE = Duration.ofHours(1);
+    private static final Duration IDLE_WRITE_INTERVAL = Duration.ofHours(1);
     /** Recently written rows are cached, so that a log entry that changes none causes no write. */
-    private static final int REMEMBERED = 4096;
+    private static final int CACHE_SIZE = 4096;
     /**
      * A dropped container's row stays for this many log entries. Otherwise a member that deleted the file early could
      * mistake a late command for one of a new container.
      */
-    private static final long ASKED_FOR = 1_000_000;
-    private static final int FILE_THERE = 1;
-    private static final int FILE_GONE = 2;
+    private static final long TOMBSTONE_LOG_ENTRIES = 1_000_000;
+    private static final int DROPPED_FILE_PRESENT = 1;
+    private static final int DROPPED_FILE_DELETED = 2;
 
     private final LoggedFile file;
-    private final Cache<ContainerRef, ContainerWork> written = Caffeine.newBuilder().maximumSize(REMEMBERED)
+    private final Cache<ContainerRef, ContainerWork> written = Caffeine.newBuilder().maximumSize(CACHE_SIZE)
             .executor(Runnable::run).build();
 
     private WorkIndex(LoggedFile file) {
@@ -88,12 +88,12 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
             boolean done = database.transaction(() -> {
                 works.forEach((ref, work) -> upsert(database, ref, position, work));
                 if (works.values().stream().anyMatch(ContainerWork::dropped)) {
-                    database.update("DELETE FROM work WHERE dropped=" + FILE_GONE + " AND applied_index<?",
-                            position.index() - ASKED_FOR);
+                    database.update("DELETE FROM work WHERE dropped=" + DROPPED_FILE_DELETED + " AND applied_index<?",
+                            position.index() - TOMBSTONE_LOG_ENTRIES);
                 }
                 return true;
             });
-            file.committed(position.index());
+            file.markCommitted(position.index());
             return done;
         });
         written.putAll(works);
@@ -105,7 +105,7 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
                 work.oldestDue().isPresent() ? (Long) work.oldestDue().getAsLong() : null, work.openUploads(),
                 work.partBytes(), work.uncounted() ? 1 : 0, work.unread() ? 1 : 0, work.lifecycle() ? 1 : 0,
                 work.closed() ? 1 : 0,
-                work.dropped() ? FILE_THERE : 0);
+                work.dropped() ? DROPPED_FILE_PRESENT : 0);
     }
 
     /** Adds a restored container before the log exists. The work is empty if its file is missing. */
@@ -124,25 +124,25 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
     }
 
     /** Returns the time that has certainly passed, at most about an hour out of date, or 0 if it was never stored. */
-    public long passed() {
+    public long safeTime() {
         return file.read(database -> database.one("SELECT passed FROM clock", row -> row.number(1))).orElseThrow();
     }
 
     /** Stores the group's time and the time that has certainly passed, so that they outlive the log entry. */
-    public void noteTime(long time, long passed, long index) {
+    public void saveTime(long time, long passed, long index) {
         boolean _ = file.write(database -> {
             if (database.update("UPDATE clock SET time=max(time,?1), passed=?2 WHERE time<?1 OR passed<?2-?3", time,
-                    passed, IDLE.toMillis()) > 0) {
-                file.committed(index);
+                    passed, IDLE_WRITE_INTERVAL.toMillis()) > 0) {
+                file.markCommitted(index);
             }
             return true;
         });
     }
 
     /** Returns whether the container's file was never created, was created, or has been dropped. */
-    public Known known(ContainerRef ref) {
+    public FileState fileState(ContainerRef ref) {
         return file.read(database -> database.one("SELECT dropped FROM work WHERE ref=?",
-                row -> row.integer(1) > 0 ? Known.DROPPED : Known.MADE, ref.value()).orElse(Known.NEVER));
+                row -> row.integer(1) > 0 ? FileState.DROPPED : FileState.MADE, ref.value()).orElse(FileState.NEVER));
     }
 
     /** Whether a later entry than this one has changed the container's row. */
@@ -152,12 +152,12 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
     }
 
     /** States whether a container's file was never created, was created, or was dropped. */
-    public enum Known {
+    public enum FileState {
         NEVER, MADE, DROPPED
     }
 
     /** All containers that should have a file, in order. */
-    public List<ContainerRef> made() {
+    public List<ContainerRef> containersWithFiles() {
         return refs("dropped = 0", Optional.empty(), Integer.MAX_VALUE);
     }
 
@@ -225,9 +225,9 @@ public final class WorkIndex implements WorkQueries, AutoCloseable {
     }
 
     /** Notes that the file of a dropped container has been removed. */
-    public void removed(ContainerRef ref) {
+    public void markFileRemoved(ContainerRef ref) {
         boolean _ = file.write(database -> database.update(
-                "UPDATE work SET dropped=" + FILE_GONE + " WHERE ref=? AND dropped=" + FILE_THERE, ref.value()) > 0);
+                "UPDATE work SET dropped=" + DROPPED_FILE_DELETED + " WHERE ref=? AND dropped=" + DROPPED_FILE_PRESENT, ref.value()) > 0);
     }
 
     @Override

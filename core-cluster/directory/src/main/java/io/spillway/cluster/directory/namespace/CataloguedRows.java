@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 import io.spillway.cluster.api.state.StateKind;
-import io.spillway.cluster.api.state.StatePlace;
+import io.spillway.cluster.api.state.StateLocation;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /** Finds and deletes the rows of one {@link StateKind} in {@code directory.db}. */
@@ -22,7 +22,7 @@ final class CataloguedRows {
     }
 
     private static List<String> settings(Database file, StateKind kind) {
-        return kind.place() instanceof StatePlace.Rows rows
+        return kind.place() instanceof StateLocation.Rows rows
                 ? rows.prefixes().stream()
                         .flatMap(prefix -> file
                                 .all("SELECT name FROM setting WHERE name GLOB ?", row -> row.text(1), prefix + "*")
@@ -35,6 +35,6 @@ final class CataloguedRows {
     private static List<String> tables(StateKind kind) {
         return kind == StateKind.TARGET_CREDENTIALS
                 ? List.of("target WHERE secrets>0")
-                : kind.place() instanceof StatePlace.Tables tables ? tables.names() : List.of();
+                : kind.place() instanceof StateLocation.Tables tables ? tables.names() : List.of();
     }
 }

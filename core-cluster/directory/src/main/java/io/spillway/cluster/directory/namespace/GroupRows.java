@@ -21,9 +21,9 @@ import io.spillway.cluster.directory.topology.GroupMap;
  */
 public final class GroupRows {
     /** This exceeds the number of buckets that a node serves at a time. */
-    private static final int CACHED = 16_384;
+    private static final int MAX_CACHED_BUCKETS = 16_384;
     /** A stored bucket assignment begins with the group's number. */
-    private static final String HOMES = " FROM meta1 m LEFT JOIN setting s ON s.name='" + BucketHome.PREFIX
+    private static final String FROM_BUCKET_HOMES = " FROM meta1 m LEFT JOIN setting s ON s.name='" + BucketHome.PREFIX
             + "'||m.ref ";
     private static final String GROUP = "coalesce(CAST(s.value AS INTEGER), 0)";
 
@@ -39,7 +39,7 @@ public final class GroupRows {
 
     static Outcome swap(Database file, NamespaceCommand.SwapSetting swap) {
         return RegistryRows.findSetting(file, swap.name()).orElse("").equals(swap.expected())
-                ? RegistryCommands.keep(file, swap.name(), Optional.of(swap.value()).filter(text -> !text.isEmpty()))
+                ? RegistryCommands.putSetting(file, swap.name(), Optional.of(swap.value()).filter(text -> !text.isEmpty()))
                 : new Outcome.Refused(new Refusal.ConditionFailed());
     }
 
@@ -52,7 +52,7 @@ public final class GroupRows {
         if (home == null) {
             home = file.read(database -> RegistryRows.findSetting(database, BucketHome.PREFIX + bucket.value()))
                     .map(BucketHome::parse).orElse(BucketHome.ROOT);
-            if (homes.size() < CACHED) {
+            if (homes.size() < MAX_CACHED_BUCKETS) {
                 homes.put(bucket, home);
             }
         }
@@ -62,7 +62,7 @@ public final class GroupRows {
     /** A page of a group's buckets that have a file, deleted ones included. */
     public List<ContainerRef> buckets(int group, Optional<ContainerRef> after, int limit) {
         return file.read(database -> database.all(
-                "SELECT m.ref" + HOMES + "WHERE m.ref>? AND m.state NOT GLOB 'CREATING*' AND " + GROUP
+                "SELECT m.ref" + FROM_BUCKET_HOMES + "WHERE m.ref>? AND m.state NOT GLOB 'CREATING*' AND " + GROUP
                         + "=? ORDER BY m.ref LIMIT ?",
                 row -> new ContainerRef(row.text(1)), after.map(ContainerRef::value).orElse(""), group, limit));
     }
@@ -70,7 +70,7 @@ public final class GroupRows {
     /** Returns the last counted load of every active bucket. */
     public List<BucketLoad> loads() {
         return file.read(database -> database.all(
-                "SELECT m.ref, " + GROUP + ", coalesce(u.objects + u.former, 0)" + HOMES
+                "SELECT m.ref, " + GROUP + ", coalesce(u.objects + u.former, 0)" + FROM_BUCKET_HOMES
                         + "LEFT JOIN usage u ON u.ref=m.ref WHERE m.state='ACTIVE'",
                 row -> new BucketLoad(new ContainerRef(row.text(1)), row.integer(2), row.number(3))));
     }

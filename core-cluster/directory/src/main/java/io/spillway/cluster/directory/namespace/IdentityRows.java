@@ -12,14 +12,14 @@ import io.spillway.cluster.directory.sqlite.Database;
 /** The IAM documents of accounts, as rows of the table {@code setting}; see docs/internals/formats/identities.md. */
 public final class IdentityRows {
     /** The prefix of an account's revision row, followed by the account's name. */
-    public static final String REVISIONS = "iam/revision/";
+    public static final String REVISION_PREFIX = "iam/revision/";
 
     /** This expected revision means that the account has no documents, and is created if missing. */
     public static final String NEW_ACCOUNT = "new";
 
     private IdentityRows() {}
 
-    public static String documents(AccountName account) {
+    public static String documentPrefix(AccountName account) {
         return "iam/document/" + account + "/";
     }
 
@@ -32,15 +32,15 @@ public final class IdentityRows {
         if (file.one("SELECT 1 FROM account WHERE name=?", _ -> true, account.value()).isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchAccount());
         }
-        if (!RegistryRows.findSetting(file, REVISIONS + account).orElse("").equals(creates ? "" : change.expected())) {
+        if (!RegistryRows.findSetting(file, REVISION_PREFIX + account).orElse("").equals(creates ? "" : change.expected())) {
             return new Outcome.Refused(new Refusal.ConditionFailed());
         }
-        new TreeMap<>(change.documents()).forEach((id, sealed) -> RegistryCommands.keep(file, documents(account) + id,
+        new TreeMap<>(change.documents()).forEach((id, sealed) -> RegistryCommands.putSetting(file, documentPrefix(account) + id,
                 Optional.of(sealed).filter(text -> !text.isEmpty())));
-        return RegistryCommands.keep(file, REVISIONS + account, Optional.of(change.revision()));
+        return RegistryCommands.putSetting(file, REVISION_PREFIX + account, Optional.of(change.revision()));
     }
 
     static void remove(Database file, AccountName account) {
-        file.update("DELETE FROM setting WHERE name=? OR name GLOB ?", REVISIONS + account, documents(account) + "*");
+        file.update("DELETE FROM setting WHERE name=? OR name GLOB ?", REVISION_PREFIX + account, documentPrefix(account) + "*");
     }
 }

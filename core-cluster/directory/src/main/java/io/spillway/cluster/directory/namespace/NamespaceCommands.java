@@ -43,22 +43,22 @@ final class NamespaceCommands {
         return switch (command) {
             case NamespaceCommand.OfNamespace change -> NamespaceTable.apply(file, change);
             case ReserveName reserve -> reserve(file, reserve, now);
-            case NamespaceCommand.Activate(ContainerRef ref) -> move(file, ref, State.ACTIVE);
-            case NamespaceCommand.BeginClosing(ContainerRef ref) -> move(file, ref, State.CLOSING);
-            case NamespaceCommand.FreeName(ContainerRef ref) -> move(file, ref, State.DRAINING);
-            case NamespaceCommand.Forget(ContainerRef ref) -> forget(file, ref);
+            case NamespaceCommand.Activate(ContainerRef ref) -> changeState(file, ref, State.ACTIVE);
+            case NamespaceCommand.BeginClosing(ContainerRef ref) -> changeState(file, ref, State.CLOSING);
+            case NamespaceCommand.FreeName(ContainerRef ref) -> changeState(file, ref, State.DRAINING);
+            case NamespaceCommand.Forget(ContainerRef ref) -> deleteDrained(file, ref);
             case AddAccessKey add -> addAccessKey(file, add, now);
             case NamespaceCommand.EndAccessKey(String id, Optional<Instant> end) -> endAccessKey(file, id, end);
-            case NamespaceCommand.SealAccessKeys(Map<String, SealedSecret> secrets) -> seal(file, secrets);
+            case NamespaceCommand.SealAccessKeys(Map<String, SealedSecret> secrets) -> replaceSecrets(file, secrets);
             case NamespaceCommand.RemoveAccessKey(String id) ->
                 file.update("DELETE FROM access_key WHERE id=?", id) > 0
                         ? new Outcome.Done()
                         : new Outcome.Refused(new Refusal.NoSuchAccessKey());
             case NamespaceCommand.ChangeFunctions change -> changeFunctions(file, change);
             case NamespaceCommand.ChangeIdentities change -> IdentityRows.change(file, change);
-            case NamespaceCommand.LimitAccount limit -> limit(file, limit);
+            case NamespaceCommand.LimitAccount limit -> setLimit(file, limit);
             case NamespaceCommand.RemoveAccount(AccountName account) -> removeAccount(file, account.value());
-            case NamespaceCommand.CountUsage(var counts, var seen) -> count(file, counts, seen);
+            case NamespaceCommand.CountUsage(var counts, var seen) -> storeUsage(file, counts, seen);
             case PutTarget put -> RegistryCommands.putTarget(file, put.target());
             case NamespaceCommand.RemoveTarget(String name) -> RegistryCommands.removeTarget(file, name);
             case NamespaceCommand.PutWebhook(var webhook) -> RegistryCommands.putWebhook(file, webhook);
@@ -67,20 +67,20 @@ final class NamespaceCommands {
             case NamespaceCommand.RemoveSite _ -> RegistryCommands.removeSite(file);
             case NamespaceCommand.AdoptContainer(ContainerEntry container) -> adopt(file, container);
             case NamespaceCommand.ReclaimName reclaim -> reclaim(file, reclaim);
-            case NamespaceCommand.NoteMissed(String webhook, var event) -> RegistryCommands.miss(file, webhook, event);
-            case RegisterPolicy register -> RegistryCommands.register(file, register, now);
-            case NamespaceCommand.RemovePolicy(String policy) -> RegistryCommands.remove(file, policy);
-            case NamespaceCommand.TimePolicy time -> RegistryCommands.time(file, time);
-            case NamespaceCommand.PauseLifecycles(var pause) -> RegistryCommands.pause(file, pause);
-            case NamespaceCommand.ResumeLifecycles(var pause) -> RegistryCommands.resume(file, pause);
-            case NamespaceCommand.RecordRun(var run) -> RegistryCommands.record(file, run);
+            case NamespaceCommand.NoteMissed(String webhook, var event) -> RegistryCommands.recordMissedEvent(file, webhook, event);
+            case RegisterPolicy register -> RegistryCommands.registerPolicy(file, register, now);
+            case NamespaceCommand.RemovePolicy(String policy) -> RegistryCommands.removePolicy(file, policy);
+            case NamespaceCommand.TimePolicy time -> RegistryCommands.setPolicyTiming(file, time);
+            case NamespaceCommand.PauseLifecycles(var pause) -> RegistryCommands.pauseLifecycles(file, pause);
+            case NamespaceCommand.ResumeLifecycles(var pause) -> RegistryCommands.resumeLifecycles(file, pause);
+            case NamespaceCommand.RecordRun(var run) -> RegistryCommands.recordRun(file, run);
             case NamespaceCommand.RaiseLevel(int level) -> {
                 NamespaceSchema.FORMAT.migrate(file, FormatLevel.of(level, "the directory"));
                 yield new Outcome.Done();
             }
-            case NamespaceCommand.KeepSetting(String name, var value) -> RegistryCommands.keep(file, name, value);
+            case NamespaceCommand.KeepSetting(String name, var value) -> RegistryCommands.putSetting(file, name, value);
             case NamespaceCommand.SwapSetting swap -> GroupRows.swap(file, swap);
-            case NamespaceCommand.DrawTerm _ -> drawTerm(file);
+            case NamespaceCommand.DrawTerm _ -> allocateTerm(file);
         };
     }
 
@@ -93,9 +93,9 @@ final class NamespaceCommands {
         if (holder.isPresent()) {
             return new Outcome.Refused(new Refusal.NameTaken(holder.get().account()));
         }
-        long most = NamespaceRows.limits(file, command.account()).getOrDefault(Limit.BUCKETS, command.most());
-        if (AccountTotals.buckets(file, command.account()) >= most) {
-            return new Outcome.Refused(new Refusal.TooManyContainers(most));
+        long maxBuckets = NamespaceRows.limits(file, command.account()).getOrDefault(Limit.BUCKETS, command.most());
+        if (AccountTotals.buckets(file, command.account()) >= maxBuckets) {
+            return new Outcome.Refused(new Refusal.TooManyContainers(maxBuckets));
         }
         addAccount(file, command.account());
         long incarnation = file.one("SELECT last FROM incarnation WHERE account=? AND name=?", row -> row.number(1),
@@ -150,7 +150,7 @@ final class NamespaceCommands {
                 return new Outcome.Refused(new Refusal.NameTaken(holder.get().account()));
             }
             addAccount(file, known.get().account());
-            NamespaceRows.move(file, known.get(), command.following() ? State.CREATING_FOLLOWING : State.CREATING);
+            NamespaceRows.updateState(file, known.get(), command.following() ? State.CREATING_FOLLOWING : State.CREATING);
         }
         return new Outcome.Created(known.get());
     }
@@ -162,12 +162,12 @@ final class NamespaceCommands {
         return new ContainerRef(HexFormat.of().formatHex(sha256.digest(text.getBytes(StandardCharsets.UTF_8))));
     }
 
-    private static Outcome move(Database file, ContainerRef ref, State next) {
+    private static Outcome changeState(Database file, ContainerRef ref, State next) {
         Optional<ContainerEntry> found = NamespaceRows.byRef(file, ref);
-        if (found.isEmpty() || (found.get().state() != next && !follows(found.get().state(), next))) {
+        if (found.isEmpty() || (found.get().state() != next && !isValidTransition(found.get().state(), next))) {
             return new Outcome.Refused(new Refusal.NoSuchContainer());
         }
-        NamespaceRows.move(file, found.get(), next);
+        NamespaceRows.updateState(file, found.get(), next);
         if (next == State.DRAINING) {
             file.update("DELETE FROM usage WHERE ref=?", ref.value());
             file.update("DELETE FROM lifecycle_pause WHERE container=?", ref.value());
@@ -175,7 +175,7 @@ final class NamespaceCommands {
         return new Outcome.Done();
     }
 
-    private static boolean follows(State from, State next) {
+    private static boolean isValidTransition(State from, State next) {
         return switch (from) {
             case CREATING, CREATING_LOCKING, CREATING_FOLLOWING -> next == State.ACTIVE;
             case ACTIVE -> next == State.CLOSING;
@@ -184,7 +184,7 @@ final class NamespaceCommands {
         };
     }
 
-    private static Outcome forget(Database file, ContainerRef ref) {
+    private static Outcome deleteDrained(Database file, ContainerRef ref) {
         if (file.update("DELETE FROM meta1 WHERE ref=? AND state='DRAINING'", ref.value()) > 0) {
             file.update("DELETE FROM setting WHERE name=?", BucketHome.PREFIX + ref.value());
         }
@@ -218,13 +218,13 @@ final class NamespaceCommands {
         return new Outcome.Done();
     }
 
-    private static Outcome seal(Database file, Map<String, SealedSecret> secrets) {
+    private static Outcome replaceSecrets(Database file, Map<String, SealedSecret> secrets) {
         secrets.forEach((id, secret) -> NamespaceRows.key(file, id)
                 .ifPresent(key -> NamespaceRows.storeKey(file, key.entry(), secret)));
         return new Outcome.Done();
     }
 
-    private static Outcome limit(Database file, NamespaceCommand.LimitAccount command) {
+    private static Outcome setLimit(Database file, NamespaceCommand.LimitAccount command) {
         String account = command.account().value();
         if (file.one("SELECT 1 FROM account WHERE name=?", row -> true, account).isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchAccount());
@@ -260,7 +260,7 @@ final class NamespaceCommands {
         file.update("INSERT OR IGNORE INTO account VALUES (?)", account.value());
     }
 
-    private static Outcome count(Database file, List<Count> counts, Optional<Long> seen) {
+    private static Outcome storeUsage(Database file, List<Count> counts, Optional<Long> seen) {
         boolean ordered = NamespaceSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25);
         if (ordered && seen.isPresent()
                 && counts.stream().anyMatch(count -> file.one("SELECT 1 FROM usage WHERE ref=? AND counted_after>=?",
@@ -271,7 +271,7 @@ final class NamespaceCommands {
             // A draining container is empty, and must not count for a later account of the same name.
             if (NamespaceRows.byRef(file, count.container()).filter(entry -> entry.state() != State.DRAINING)
                     .isPresent()) {
-                NamespaceRows.count(file, count);
+                NamespaceRows.storeUsage(file, count);
                 if (ordered) {
                     file.update("UPDATE usage SET counted_after=(SELECT applied_index FROM namespace) WHERE ref=?",
                             count.container().value());
@@ -281,7 +281,7 @@ final class NamespaceCommands {
         return new Outcome.Done();
     }
 
-    private static Outcome drawTerm(Database file) {
+    private static Outcome allocateTerm(Database file) {
         file.update("UPDATE namespace SET term=term+1");
         return new Outcome.Drawn(file.one("SELECT term FROM namespace", row -> row.number(1)).orElseThrow());
     }
@@ -292,7 +292,7 @@ final class NamespaceCommands {
         } else if (file.one("SELECT 1 FROM account WHERE name=?", _ -> true, change.account().value()).isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchAccount());
         }
-        new TreeMap<>(change.rows()).forEach((id, value) -> RegistryCommands.keep(file,
+        new TreeMap<>(change.rows()).forEach((id, value) -> RegistryCommands.putSetting(file,
                 NamespaceCommand.ChangeFunctions.PREFIX + change.account() + "/" + id,
                 Optional.of(value).filter(text -> !text.isEmpty())));
         return new Outcome.Done();

@@ -6,7 +6,7 @@ import java.util.function.Function;
 
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.state.StateKind;
-import io.spillway.cluster.api.state.StatePlace;
+import io.spillway.cluster.api.state.StateLocation;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**
@@ -39,17 +39,17 @@ public final class NamespaceExtract {
             file.update("""
                     DELETE FROM lifecycle_pause WHERE account<>'' AND account NOT GLOB ?
                       OR container<>'' AND container NOT IN (SELECT ref FROM meta1)""", names);
-        } else if (hasOwner(table, StatePlace.Owner.NAME)) {
+        } else if (hasOwner(table, StateLocation.Owner.NAME)) {
             String column = file.one("SELECT name FROM pragma_table_info(?) WHERE name IN ('account','webhook')",
                     row -> row.text(1), table).orElse("name");
             file.update("DELETE FROM " + table + " WHERE " + column + " NOT GLOB ?", names);
-        } else if (!hasOwner(table, StatePlace.Owner.ALL)) {
+        } else if (!hasOwner(table, StateLocation.Owner.ALL)) {
             file.update("DELETE FROM " + table);
         }
     }
 
-    private static boolean hasOwner(String table, StatePlace.Owner owner) {
-        return !StateKind.where(kind -> kind.place() instanceof StatePlace.Tables tables && tables.owner() == owner
+    private static boolean hasOwner(String table, StateLocation.Owner owner) {
+        return !StateKind.where(kind -> kind.place() instanceof StateLocation.Tables tables && tables.owner() == owner
                 && tables.names().contains(table)).isEmpty();
     }
 
@@ -61,7 +61,7 @@ public final class NamespaceExtract {
         Optional<String> part = StateKind.ofRow(row)
                 .flatMap(kind -> kind.rows().partOf(namespace, row, value.orElse(""), values));
         if (!part.equals(value)) {
-            RegistryCommands.keep(file, row, part);
+            RegistryCommands.putSetting(file, row, part);
         }
     }
 }

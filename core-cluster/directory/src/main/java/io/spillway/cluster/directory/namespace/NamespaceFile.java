@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
 public final class NamespaceFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NamespaceFile.class);
     /** This exceeds the number of buckets that a node serves at a time. Others are read from the file. */
-    private static final int NAMES_KEPT = 4096;
+    private static final int MAX_CACHED_NAMES = 4096;
 
     private final LoggedFile file;
     private final InstantSource clock;
@@ -71,7 +71,7 @@ public final class NamespaceFile implements AutoCloseable {
         this.clock = clock;
         this.level = file.write(NamespaceSchema.FORMAT::levelOf);
         this.groups = new GroupRows(file);
-        this.namespaces = file.write(database -> NamespaceTable.all(database, this::tell));
+        this.namespaces = file.write(database -> NamespaceTable.all(database, this::reportDamage));
     }
 
     /** Opens the file, or makes it in a directory that has never been used. */
@@ -142,7 +142,7 @@ public final class NamespaceFile implements AutoCloseable {
         return file.write(database -> {
             long applied = database.one("SELECT applied_index FROM namespace", row -> row.number(1)).orElseThrow();
             if (applied >= position.index()) {
-                return operations.stream().map(operation -> OperationTable.remembered(database, operation)).toList();
+                return operations.stream().map(operation -> OperationTable.storedOutcome(database, operation)).toList();
             }
             List<byte[]> outcomes = database.transaction(() -> applyAll(database, position, operations));
             if (operations.stream().map(Operation::command).anyMatch(
@@ -166,14 +166,14 @@ public final class NamespaceFile implements AutoCloseable {
             }
             if (operations.stream()
                     .anyMatch(operation -> operation.command() instanceof NamespaceCommand.OfNamespace)) {
-                namespaces = NamespaceTable.all(database, this::tell);
+                namespaces = NamespaceTable.all(database, this::reportDamage);
             }
             if (operations.stream()
                     .anyMatch(operation -> NamespaceChanges.changesSettings((NamespaceCommand) operation.command()))) {
                 settingsStamp = new Object();
             }
             level = NamespaceSchema.FORMAT.levelOf(database);
-            file.committed(position.index());
+            file.markCommitted(position.index());
             return outcomes;
         });
     }
@@ -194,18 +194,18 @@ public final class NamespaceFile implements AutoCloseable {
         List<byte[]> outcomes = new ArrayList<>(operations.size());
         for (Operation operation : operations) {
             long time = Math.max(now, operation.time().toEpochMilli());
-            outcomes.add(OperationTable.answer(database, operation, time,
+            outcomes.add(OperationTable.applyOnce(database, operation, time,
                     () -> {
                         NamespaceCommand command = (NamespaceCommand) operation.command();
                         Outcome outcome = apply(database, command, time);
                         if (outcome instanceof Outcome.Applied) {
-                            NamespaceChanges.note(database, command, operation.origin().orElse(Origin.APPLIANCE), time);
+                            NamespaceChanges.append(database, command, operation.origin().orElse(Origin.APPLIANCE), time);
                         }
                         return outcome;
                     }, () -> {}));
             now = time;
         }
-        OperationTable.forgetOld(database, NamespaceSchema.FORMAT.levelOf(database), now, operations.size());
+        OperationTable.pruneExpired(database, NamespaceSchema.FORMAT.levelOf(database), now, operations.size());
         database.update("UPDATE namespace SET applied_term=?, applied_index=?, log_time=?", position.term(),
                 position.index(), now);
         return outcomes;
@@ -216,7 +216,7 @@ public final class NamespaceFile implements AutoCloseable {
         try {
             return NamespaceCommands.apply(database, command, now);
         } catch (DamagedRowException e) {
-            tell(e);
+            reportDamage(e);
             return new Outcome.Refused(new Refusal.Damaged(String.valueOf(e.getMessage())));
         }
     }
@@ -225,14 +225,14 @@ public final class NamespaceFile implements AutoCloseable {
         try {
             return file.read(work);
         } catch (DamagedRowException e) {
-            tell(e);
+            reportDamage(e);
             throw e;
         }
     }
 
-    private void tell(DamagedRowException e) {
+    private void reportDamage(DamagedRowException e) {
         String message = String.valueOf(e.getMessage());
-        if (damages.merge(message, new Damage(message, clock.instant(), 1), (known, _) -> known.again()).times() == 1) {
+        if (damages.merge(message, new Damage(message, clock.instant(), 1), (known, _) -> known.incremented()).times() == 1) {
             LOG.error("{}", message);
         }
     }
@@ -250,7 +250,7 @@ public final class NamespaceFile implements AutoCloseable {
             return Optional.of(known);
         }
         Optional<ContainerEntry> found = read(database -> NamespaceRows.byName(database, name));
-        if (kept.size() < NAMES_KEPT) {
+        if (kept.size() < MAX_CACHED_NAMES) {
             found.ifPresent(entry -> kept.put(name, entry));
         }
         return found;
@@ -261,12 +261,12 @@ public final class NamespaceFile implements AutoCloseable {
     }
 
     /** Active and closing containers of an account, by name. */
-    public List<ContainerEntry> listed(AccountName account) {
-        return read(database -> NamespaceRows.listed(database, this::tell, account));
+    public List<ContainerEntry> containersOf(AccountName account) {
+        return read(database -> NamespaceRows.containersOf(database, this::reportDamage, account));
     }
 
     public List<ContainerEntry> active(Optional<ContainerName> after, int limit) {
-        return read(database -> NamespaceRows.active(database, this::tell, after.map(ContainerName::value).orElse(""),
+        return read(database -> NamespaceRows.active(database, this::reportDamage, after.map(ContainerName::value).orElse(""),
                 limit));
     }
 
@@ -279,7 +279,7 @@ public final class NamespaceFile implements AutoCloseable {
     /** Lists the containers that are being created or deleted, ordered by reference. */
     public List<ContainerEntry> unsettled(Optional<ContainerRef> after, int limit) {
         return read(
-                database -> NamespaceRows.unsettled(database, this::tell, after.map(ContainerRef::value).orElse(""),
+                database -> NamespaceRows.unsettled(database, this::reportDamage, after.map(ContainerRef::value).orElse(""),
                         limit));
     }
 
@@ -298,7 +298,7 @@ public final class NamespaceFile implements AutoCloseable {
     }
 
     public List<SealedKey> keys() {
-        return read(database -> NamespaceRows.keys(database, this::tell));
+        return read(database -> NamespaceRows.keys(database, this::reportDamage));
     }
 
     public List<SealedTarget> targets() {
@@ -307,7 +307,7 @@ public final class NamespaceFile implements AutoCloseable {
 
     /** The last entry of the namespace's own log. */
     public long lastChange() {
-        return read(NamespaceChanges::last);
+        return read(NamespaceChanges::lastPosition);
     }
 
     public Map<NamespaceName, Namespace> namespaces() {
@@ -339,8 +339,8 @@ public final class NamespaceFile implements AutoCloseable {
     }
 
     /** Returns the events that a webhook missed, newest first. */
-    public List<MissedEvent> missed(String webhook) {
-        return read(database -> RegistryRows.missed(database, webhook));
+    public List<MissedEvent> missedEvents(String webhook) {
+        return read(database -> RegistryRows.missedEvents(database, webhook));
     }
 
     /** Returns whether the file holds anything sealed with the master key. */

@@ -37,31 +37,31 @@ public final class NamespaceImport {
         file.update("UPDATE namespace SET log_time=?, term=?", time.toEpochMilli(), term);
     }
 
-    public void account(AccountName account) {
+    public void addAccount(AccountName account) {
         NamespaceCommands.addAccount(file, account);
     }
 
     /** Records how many containers have had a name, so that the next one gets a new reference. */
-    public void incarnations(AccountName account, ContainerName name, long last) {
+    public void setIncarnation(AccountName account, ContainerName name, long last) {
         file.update("INSERT INTO incarnation VALUES (?,?,?)", account.value(), name.value(), last);
     }
 
-    public void container(ContainerEntry entry) {
+    public void addContainer(ContainerEntry entry) {
         NamespaceRows.insert(file, entry);
     }
 
-    public void accessKey(KeyEntry key, SealedSecret secret) {
+    public void addAccessKey(KeyEntry key, SealedSecret secret) {
         NamespaceRows.storeKey(file, key, secret);
     }
 
-    public void target(SealedTarget target) {
+    public void addTarget(SealedTarget target) {
         RegistryRows.put(file, target);
     }
 
     /** Adds a version of a policy. The version added last is in force, and paused. */
-    public void policy(PolicyRecord version, Instant now) {
+    public void addPolicy(PolicyRecord version, Instant now) {
         PolicyRows.insert(file, version);
         PolicyRows.putInForce(file, version, now.toEpochMilli());
-        RegistryCommands.time(file, new TimePolicy(version.policy(), PolicyRecords.Timing.imported(now)));
+        RegistryCommands.setPolicyTiming(file, new TimePolicy(version.policy(), PolicyRecords.Timing.imported(now)));
     }
 }

@@ -27,15 +27,15 @@ import io.spillway.cluster.directory.sqlite.Row;
 
 /** Rows of the namespace's tables. */
 final class NamespaceRows {
-    private static final String ENTRY = "SELECT ref, account, name, incarnation, created, policy, state, crc FROM meta1 ";
-    private static final String KEY = """
+    private static final String SELECT_ENTRY = "SELECT ref, account, name, incarnation, created, policy, state, crc FROM meta1 ";
+    private static final String SELECT_KEY = """
             SELECT id, account, secret, access, container, prefix, created, expires, stopped, crc FROM access_key
             """;
 
     private NamespaceRows() {}
 
     private static ContainerEntry entry(Row row) throws SQLException {
-        row.begin();
+        row.startChecksum();
         String ref = row.text(1);
         String account = row.text(2);
         String name = row.text(3);
@@ -44,7 +44,7 @@ final class NamespaceRows {
         Optional<String> policy = Optional.ofNullable(row.textOrNull(6));
         String state = row.text(7);
         try {
-            row.require("meta1", 8);
+            row.verifyChecksum("meta1", 8);
         } catch (DamagedRowException e) {
             throw new DamagedRowException("the entry of bucket " + name + " cannot be used: " + e.getMessage());
         }
@@ -56,7 +56,7 @@ final class NamespaceRows {
         store(file, "INSERT INTO meta1 VALUES (?,?,?,?,?,?,?,?)", entry, entry.state());
     }
 
-    static void move(Database file, ContainerEntry entry, ContainerEntry.State next) {
+    static void updateState(Database file, ContainerEntry entry, ContainerEntry.State next) {
         store(file, "UPDATE meta1 SET state=?7, crc=?8 WHERE ref=?1", entry, next);
     }
 
@@ -67,7 +67,7 @@ final class NamespaceRows {
     }
 
     /** Returns a query's intact rows. Damaged rows are reported and skipped, so that they do not block the others. */
-    private static <T> List<T> sound(Database file, Consumer<DamagedRowException> damage, String query,
+    private static <T> List<T> readIntactRows(Database file, Consumer<DamagedRowException> damage, String query,
             Row.Reader<T> reader, Object... values) {
         return file.all(query, row -> {
             try {
@@ -80,26 +80,26 @@ final class NamespaceRows {
     }
 
     static List<ContainerEntry> all(Database file) {
-        return file.all(ENTRY + "ORDER BY ref", NamespaceRows::entry);
+        return file.all(SELECT_ENTRY + "ORDER BY ref", NamespaceRows::entry);
     }
 
     /** Finds the creating, active or closing container with this name. */
     static Optional<ContainerEntry> byName(Database file, ContainerName name) {
-        return file.one(ENTRY + "WHERE name=? AND state<>'DRAINING'", NamespaceRows::entry, name.value());
+        return file.one(SELECT_ENTRY + "WHERE name=? AND state<>'DRAINING'", NamespaceRows::entry, name.value());
     }
 
     static Optional<ContainerEntry> byRef(Database file, ContainerRef ref) {
-        return file.one(ENTRY + "WHERE ref=?", NamespaceRows::entry, ref.value());
+        return file.one(SELECT_ENTRY + "WHERE ref=?", NamespaceRows::entry, ref.value());
     }
 
-    static List<ContainerEntry> listed(Database file, Consumer<DamagedRowException> damage, AccountName account) {
-        return sound(file, damage, ENTRY + "WHERE account=? AND state IN ('ACTIVE','CLOSING') ORDER BY name",
+    static List<ContainerEntry> containersOf(Database file, Consumer<DamagedRowException> damage, AccountName account) {
+        return readIntactRows(file, damage, SELECT_ENTRY + "WHERE account=? AND state IN ('ACTIVE','CLOSING') ORDER BY name",
                 NamespaceRows::entry, account.value());
     }
 
     static List<ContainerEntry> active(Database file, Consumer<DamagedRowException> damage, String after, int limit) {
-        return sound(file, damage,
-                ENTRY + "WHERE name>? AND state<>'DRAINING' AND state='ACTIVE' ORDER BY name LIMIT ?",
+        return readIntactRows(file, damage,
+                SELECT_ENTRY + "WHERE name>? AND state<>'DRAINING' AND state='ACTIVE' ORDER BY name LIMIT ?",
                 NamespaceRows::entry, after, limit);
     }
 
@@ -111,7 +111,7 @@ final class NamespaceRows {
     /** Lists the containers that are being created or deleted. */
     static List<ContainerEntry> unsettled(Database file, Consumer<DamagedRowException> damage, String after,
             int limit) {
-        return sound(file, damage, ENTRY + "WHERE state<>'ACTIVE' AND ref>? ORDER BY ref LIMIT ?", NamespaceRows::entry,
+        return readIntactRows(file, damage, SELECT_ENTRY + "WHERE state<>'ACTIVE' AND ref>? ORDER BY ref LIMIT ?", NamespaceRows::entry,
                 after,
                 limit);
     }
@@ -143,7 +143,7 @@ final class NamespaceRows {
                         new Usage(row.number(3), row.number(4), row.number(5), row.number(6))));
     }
 
-    static void count(Database file, Count count) {
+    static void storeUsage(Database file, Count count) {
         file.update(
                 """
                         INSERT INTO usage (ref, account, objects, bytes, former, former_bytes) VALUES (?,?,?,?,?,?)
@@ -158,15 +158,15 @@ final class NamespaceRows {
     }
 
     static List<NamespaceFile.SealedKey> keys(Database file, Consumer<DamagedRowException> damage) {
-        return sound(file, damage, KEY + "ORDER BY account, id", NamespaceRows::key);
+        return readIntactRows(file, damage, SELECT_KEY + "ORDER BY account, id", NamespaceRows::key);
     }
 
     static Optional<NamespaceFile.SealedKey> key(Database file, String id) {
-        return file.one(KEY + "WHERE id=?", NamespaceRows::key, id);
+        return file.one(SELECT_KEY + "WHERE id=?", NamespaceRows::key, id);
     }
 
     private static NamespaceFile.SealedKey key(Row row) throws SQLException {
-        row.begin();
+        row.startChecksum();
         String id = row.text(1);
         String account = row.text(2);
         byte[] secret = row.bytes(3);
@@ -177,7 +177,7 @@ final class NamespaceRows {
         Optional<Long> expires = Optional.ofNullable(row.numberOrNull(8));
         Optional<Long> stopped = Optional.ofNullable(row.numberOrNull(9));
         try {
-            row.require("access_key", 10);
+            row.verifyChecksum("access_key", 10);
         } catch (DamagedRowException e) {
             throw new DamagedRowException("access key " + id + " is no longer accepted; create a new key for its owner: "
                     + e.getMessage());

@@ -88,8 +88,8 @@ final class NamespaceTable {
     static Outcome put(Database file, Namespace namespace) {
         List<Namespace> others = all(file, _ -> {}).values().stream()
                 .filter(other -> !other.name().equals(namespace.name())).toList();
-        if (others.size() >= Namespaces.MAX) {
-            return refused("a cluster has at most " + Namespaces.MAX + " namespaces; remove one, or use accounts");
+        if (others.size() >= Namespaces.MAX_NAMESPACES) {
+            return refused("a cluster has at most " + Namespaces.MAX_NAMESPACES + " namespaces; remove one, or use accounts");
         }
         for (Namespace other : others) {
             if (other.domain().filter(namespace::overlaps).isPresent()) {
@@ -131,7 +131,7 @@ final class NamespaceTable {
     }
 
     private static Outcome write(Database file, String row, Optional<?> value) {
-        return RegistryCommands.keep(file, row, value.map(Cbor::encode).map(Base64.getEncoder()::encodeToString));
+        return RegistryCommands.putSetting(file, row, value.map(Cbor::encode).map(Base64.getEncoder()::encodeToString));
     }
 
     private static <T> Optional<T> read(Database file, String row, Class<T> type) {

@@ -17,7 +17,7 @@ import io.spillway.cluster.directory.sqlite.Row;
 
 /** The stored policies, their runs, and the pauses of S3 lifecycles. */
 public final class PolicyRows {
-    private static final String POLICY = "SELECT name, number, registered, text, crc FROM policy ";
+    private static final String SELECT_POLICY = "SELECT name, number, registered, text, crc FROM policy ";
 
     private final NamespaceFile namespace;
 
@@ -27,7 +27,7 @@ public final class PolicyRows {
 
     public List<PolicyRecord> inForce() {
         return namespace.read(file -> file.all(
-                POLICY + "WHERE (name, number) IN (SELECT name, number FROM policy_in_force) ORDER BY name",
+                SELECT_POLICY + "WHERE (name, number) IN (SELECT name, number FROM policy_in_force) ORDER BY name",
                 PolicyRows::policy));
     }
 
@@ -64,11 +64,11 @@ public final class PolicyRows {
 
     public Optional<PolicyRecord> find(String policy, long number) {
         return namespace
-                .read(file -> file.one(POLICY + "WHERE name=? AND number=?", PolicyRows::policy, policy, number));
+                .read(file -> file.one(SELECT_POLICY + "WHERE name=? AND number=?", PolicyRows::policy, policy, number));
     }
 
     static Optional<PolicyRecord> newest(Database file, String policy) {
-        return file.one(POLICY + "WHERE name=? ORDER BY number DESC LIMIT 1", PolicyRows::policy, policy);
+        return file.one(SELECT_POLICY + "WHERE name=? ORDER BY number DESC LIMIT 1", PolicyRows::policy, policy);
     }
 
     static void insert(Database file, PolicyRecord policy) {
@@ -84,12 +84,12 @@ public final class PolicyRows {
     }
 
     private static PolicyRecord policy(Row row) throws SQLException {
-        row.begin();
+        row.startChecksum();
         String name = row.text(1);
         long number = row.number(2);
         long registered = row.number(3);
         String text = row.text(4);
-        row.require("policy", 5);
+        row.verifyChecksum("policy", 5);
         return new PolicyRecord(name, number, text, Instant.ofEpochMilli(registered));
     }
 

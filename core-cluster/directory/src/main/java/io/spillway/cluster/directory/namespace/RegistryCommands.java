@@ -71,7 +71,7 @@ final class RegistryCommands {
         return new Outcome.Done();
     }
 
-    static Outcome keep(Database file, String name, Optional<String> value) {
+    static Outcome putSetting(Database file, String name, Optional<String> value) {
         if (value.isPresent()) {
             file.updateChecked("REPLACE INTO setting VALUES (?,?,?)", name, value.get());
         } else {
@@ -80,16 +80,16 @@ final class RegistryCommands {
         return new Outcome.Done();
     }
 
-    static Outcome miss(Database file, String webhook, MissedEvent event) {
+    static Outcome recordMissedEvent(Database file, String webhook, MissedEvent event) {
         file.update("INSERT INTO missed (webhook, value) VALUES (?,?)", webhook, Cbor.encode(event));
         file.update("""
                 DELETE FROM missed WHERE webhook=?1 AND id<=(
                   SELECT id FROM missed WHERE webhook=?1 ORDER BY id DESC LIMIT 1 OFFSET ?2)""", webhook,
-                MissedEvent.KEPT);
+                MissedEvent.MAX_KEPT_PER_WEBHOOK);
         return new Outcome.Done();
     }
 
-    static Outcome register(Database file, RegisterPolicy command, long now) {
+    static Outcome registerPolicy(Database file, RegisterPolicy command, long now) {
         Optional<PolicyRecord> newest = PolicyRows.newest(file, command.policy());
         if (newest.isPresent() && newest.get().text().equals(command.text())) {
             PolicyRows.putInForce(file, newest.get(), now);
@@ -103,19 +103,19 @@ final class RegistryCommands {
         return new Outcome.Registered(number, registered);
     }
 
-    static Outcome remove(Database file, String policy) {
+    static Outcome removePolicy(Database file, String policy) {
         file.update("DELETE FROM policy_in_force WHERE name=?", policy);
         return new Outcome.Done();
     }
 
-    static Outcome time(Database file, TimePolicy command) {
+    static Outcome setPolicyTiming(Database file, TimePolicy command) {
         file.update("UPDATE policy_in_force SET paused=?, counted=? WHERE name=?",
                 command.timing().paused().map(Instant::toEpochMilli).orElse(null),
                 command.timing().counted().toEpochMilli(), command.policy());
         return new Outcome.Done();
     }
 
-    static Outcome pause(Database file, LifecyclePause pause) {
+    static Outcome pauseLifecycles(Database file, LifecyclePause pause) {
         if (pause.container().isPresent() && NamespaceRows.byRef(file, pause.container().get())
                 .filter(entry -> entry.state() != State.DRAINING).isEmpty()) {
             return new Outcome.Refused(new Refusal.NoSuchContainer());
@@ -125,7 +125,7 @@ final class RegistryCommands {
         return new Outcome.Done();
     }
 
-    static Outcome resume(Database file, LifecyclePause pause) {
+    static Outcome resumeLifecycles(Database file, LifecyclePause pause) {
         file.update("DELETE FROM lifecycle_pause WHERE account=? AND container=?", account(pause), container(pause));
         return new Outcome.Done();
     }
@@ -138,7 +138,7 @@ final class RegistryCommands {
         return pause.container().map(ContainerRef::value).orElse("");
     }
 
-    static Outcome record(Database file, PolicyRunRecord run) {
+    static Outcome recordRun(Database file, PolicyRunRecord run) {
         if (run.state() == PolicyRunRecord.State.WAITING && run.trigger() == PolicyRunRecord.Trigger.CLOCK) {
             file.update("UPDATE policy_in_force SET counted=? WHERE name=?", run.instant().toEpochMilli(),
                     run.policy());

@@ -29,11 +29,11 @@ final class RegistryRows {
     }
 
     private static SealedTarget target(Row row) throws SQLException {
-        row.begin();
+        row.startChecksum();
         row.text(1);
         row.number(2);
         byte[] value = row.bytes(3);
-        row.require("target", 4);
+        row.verifyChecksum("target", 4);
         return Cbor.decode(value, SealedTarget.class);
     }
 
@@ -44,19 +44,19 @@ final class RegistryRows {
 
     static Optional<SealedSite> site(Database file) {
         return file.one("SELECT value, crc FROM site", row -> {
-            row.begin();
+            row.startChecksum();
             byte[] value = row.bytes(1);
-            row.require("site", 2);
+            row.verifyChecksum("site", 2);
             return Cbor.decode(value, SealedSite.class);
         });
     }
 
     static List<SealedWebhook> webhooks(Database file) {
         return file.all("SELECT name, value, crc FROM webhook ORDER BY name", row -> {
-            row.begin();
+            row.startChecksum();
             row.text(1);
             byte[] value = row.bytes(2);
-            row.require("webhook", 3);
+            row.verifyChecksum("webhook", 3);
             return Cbor.decode(value, SealedWebhook.class);
         });
     }
@@ -75,13 +75,13 @@ final class RegistryRows {
     }
 
     private static Map.Entry<String, String> setting(Row row) throws SQLException {
-        row.begin();
+        row.startChecksum();
         Map.Entry<String, String> setting = Map.entry(row.text(1), row.text(2));
-        row.require("setting", 3);
+        row.verifyChecksum("setting", 3);
         return setting;
     }
 
-    static List<MissedEvent> missed(Database file, String webhook) {
+    static List<MissedEvent> missedEvents(Database file, String webhook) {
         return file.all("SELECT value FROM missed WHERE webhook=? ORDER BY id DESC",
                 row -> Cbor.decode(row.bytes(1), MissedEvent.class), webhook);
     }

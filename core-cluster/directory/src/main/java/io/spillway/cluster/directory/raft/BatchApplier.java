@@ -10,13 +10,13 @@ public interface BatchApplier {
      * deduplicated by its ID.
      *
      * @return one outcome per operation, in order; a refusal is an outcome
-     * @throws RuntimeException if the entry cannot be applied: the log stops until {@link #canGoOn}, then reopens and
+     * @throws RuntimeException if the entry cannot be applied: the log stops until {@link #canResume}, then reopens and
      *     replays the entry
      */
     List<byte[]> apply(LogPosition position, List<byte[]> operations);
 
     /** Returns whether the cause of a failure in {@link #apply} has cleared. */
-    default boolean canGoOn() {
+    default boolean canResume() {
         return false;
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Pipelined group commit: operations that arrive together share an entry and its sync, and one entry is replicated while another is
  * applied. Operations enter the log in the order of their arrival.
  *
- * <p>Each entry costs CPU time on every member. So an entry joins those in flight only when it is full, or has its {@link #share} of the
+ * <p>Each entry costs CPU time on every member. So an entry joins those in flight only when it is full, or has its {@link #batchShare} of the
  * active writers.
  */
 final class Batcher implements AutoCloseable {
@@ -33,7 +33,7 @@ final class Batcher implements AutoCloseable {
     /** With this many cores, a single operation is worth an entry of its own. */
     private static final int AMPLE_CORES = 64;
     /** A wait may exceed its caller's timeout by up to this interval. */
-    private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+    private static final Duration DEADLINE_CHECK_INTERVAL = Duration.ofMillis(200);
     /** Ratis is ready again in well under this after it stepped down. */
     static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
@@ -46,9 +46,9 @@ final class Batcher implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
     /** The number of waiting operations that is worth waking the thread. */
-    private volatile int wanted = 1;
+    private volatile int wakeThreshold = 1;
     /** The writers that were active when the last entry ended. An idle log waits for them, but no longer than that entry took. */
-    private int active = 1;
+    private int activeWriters = 1;
     private long lingerUntil = System.nanoTime();
 
     private static final class Entry {
@@ -73,13 +73,13 @@ final class Batcher implements AutoCloseable {
         this.waiting = new ArrayBlockingQueue<>(settings.maxWaiting());
         this.thread = Thread.ofPlatform().name("directory-log-batcher").daemon().unstarted(this::run);
         thread.start();
-        Thread.ofVirtual().name("directory-log-deadlines").start(this::endWaits);
+        Thread.ofVirtual().name("directory-log-deadlines").start(this::expireProposals);
     }
 
     /** Fails overdue proposals. A periodic scan is cheaper than a timer for each. */
-    private void endWaits() {
+    private void expireProposals() {
         try {
-            while (!thread.join(LOOK_EVERY)) {
+            while (!thread.join(DEADLINE_CHECK_INTERVAL)) {
                 long now = System.nanoTime();
                 unanswered().filter(proposal -> now - proposal.deadline() >= 0)
                         .forEach(proposal -> proposal.answer().completeExceptionally(
@@ -116,16 +116,16 @@ final class Batcher implements AutoCloseable {
     }
 
     private boolean hasBatch() {
-        return waiting.size() >= wanted || Frame.emptySize() + waitingBytes.get() > settings.maxEntryBytes();
+        return waiting.size() >= wakeThreshold || Frame.emptySize() + waitingBytes.get() > settings.maxEntryBytes();
     }
 
     /**
      * Returns the target batch size of an entry that overlaps others. With fewer than four cores, the active writers
      * are not split.
      */
-    private int share() {
+    private int batchShare() {
         int stages = Math.clamp(settings.cores() / 2, 1, MAX_IN_FLIGHT);
-        return Math.min(Math.max(Math.ceilDiv(active, stages), AMPLE_CORES / settings.cores()), settings.maxBatch());
+        return Math.min(Math.max(Math.ceilDiv(activeWriters, stages), AMPLE_CORES / settings.cores()), settings.maxBatch());
     }
 
     private void run() {
@@ -145,17 +145,17 @@ final class Batcher implements AutoCloseable {
         }
         Entry oldest = inFlight.peek();
         long linger = oldest == null && !closed ? lingerUntil - System.nanoTime() : 0;
-        wanted = oldest == null ? Math.min(linger > 0 ? active : 1, share()) : share();
+        wakeThreshold = oldest == null ? Math.min(linger > 0 ? activeWriters : 1, batchShare()) : batchShare();
         // Before the other conditions, since waiting for the queue's lock can swallow an unpark.
         boolean hasBatch = hasBatch();
         if (oldest != null && (oldest.answers.isDone() || isOverdue(oldest))) {
-            settle(oldest);
+            completeEntry(oldest);
         } else if (hasBatch && inFlight.size() < MAX_IN_FLIGHT) {
             Entry next = new Entry(takeBatch());
             inFlight.add(next);
             append(next);
         } else {
-            LockSupport.parkNanos(linger > 0 ? linger : LOOK_EVERY.toNanos());
+            LockSupport.parkNanos(linger > 0 ? linger : DEADLINE_CHECK_INTERVAL.toNanos());
         }
     }
 
@@ -189,12 +189,12 @@ final class Batcher implements AutoCloseable {
         }
     }
 
-    private void settle(Entry oldest) throws InterruptedException {
+    private void completeEntry(Entry oldest) throws InterruptedException {
         try {
             List<byte[]> answers = oldest.answers.get(0, TimeUnit.NANOSECONDS);
             long ended = System.nanoTime();
-            active = waiting.size();
-            inFlight.forEach(entry -> active += entry.batch.size());
+            activeWriters = waiting.size();
+            inFlight.forEach(entry -> activeWriters += entry.batch.size());
             lingerUntil = ended + Math.min(ended - oldest.begun, maxLinger.toNanos());
             for (int i = 0; i < oldest.batch.size(); i++) {
                 oldest.batch.get(i).answer().complete(answers.get(i));

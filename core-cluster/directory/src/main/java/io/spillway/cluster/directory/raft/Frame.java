@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class Frame {
     private static final byte FORMAT = 1;
-    private static final int HEAD = 1 + Integer.BYTES;
+    private static final int HEADER_BYTES = 1 + Integer.BYTES;
 
     private Frame() {}
 
@@ -20,11 +20,11 @@ final class Frame {
     }
 
     static int emptySize() {
-        return HEAD;
+        return HEADER_BYTES;
     }
 
     static byte[] join(List<byte[]> items) {
-        int size = HEAD;
+        int size = HEADER_BYTES;
         for (byte[] item : items) {
             size += sizeOf(item);
         }

@@ -19,7 +19,7 @@ import org.apache.ratis.util.SizeInBytes;
 /** Reads a log offline, including entries that its group may not have committed. */
 public final class LogEntries {
     /** Larger than any configurable entry size. */
-    private static final int LARGEST_ENTRY = 32 << 20;
+    private static final int MAX_ENTRY_BYTES = 32 << 20;
 
     private LogEntries() {}
 
@@ -32,18 +32,18 @@ public final class LogEntries {
      */
     public static long recover(Path log, ObjLongConsumer<byte[]> operations) throws IOException {
         LogPosition durable = durable(log);
-        new LogFolder(log).finish();
+        new LogFolder(log).finishSwap();
         Path folder = new LogFolder(log).current();
-        LogTail.mend(folder, LARGEST_ENTRY, durable, log.resolve(LogTail.GIVE_UP));
+        LogTail.repair(folder, MAX_ENTRY_BYTES, durable, log.resolve(LogTail.GIVE_UP));
         long next = durable.index() + 1;
         List<LogSegmentPath> segments = segments(folder);
-        if (segments.isEmpty() && !new LogFolder(log).isWhole()) {
+        if (segments.isEmpty() && !new LogFolder(log).isIntact()) {
             throw missing(folder, next);
         }
         for (LogSegmentPath segment : segments) {
             List<LogEntryProto> entries = new ArrayList<>();
             LogSegment.readSegmentFile(segment.getPath().toFile(), segment.getStartEnd(),
-                    SizeInBytes.valueOf(LARGEST_ENTRY), CorruptionPolicy.EXCEPTION, null, entries::add);
+                    SizeInBytes.valueOf(MAX_ENTRY_BYTES), CorruptionPolicy.EXCEPTION, null, entries::add);
             entries.removeIf(entry -> entry.getIndex() <= durable.index());
             for (LogEntryProto entry : entries) {
                 if (entry.getIndex() != next) {

@@ -23,26 +23,26 @@ import org.apache.ratis.protocol.RaftPeer;
 final class LogFolder {
     /** Each Ratis server runs one group. Its ID is fixed, because it names the folder. */
     static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(0x5350494c4c574159L, 1));
-    private static final String VOTE = "raft-meta";
-    private static final String MEMBERS = "raft-meta.conf";
+    private static final String VOTE_FILE = "raft-meta";
+    private static final String MEMBERS_FILE = "raft-meta.conf";
     private static final String TERM = "term";
     private static final String VOTED_FOR = "votedFor";
     /** This marker distinguishes an empty log that starts after copied files from a log that was lost. */
-    private static final String BEHIND_FILES = "begins-behind-files";
+    private static final String EMPTY_LOG_MARKER = "begins-behind-files";
 
     /** The folder in which Ratis looks for groups. */
     private final Path groups;
     private final Path parent;
     private final Path folder;
     /** The staging folder lies outside the groups' folder, so that Ratis does not mistake it for a group. */
-    private final Path fresh;
+    private final Path staging;
     private final Path former;
 
     LogFolder(Path directory) {
         this.groups = directory;
         this.parent = Objects.requireNonNull(directory.toAbsolutePath().getParent(), "the log is in a folder");
         this.folder = directory.resolve(GROUP.getUuid().toString());
-        this.fresh = directory.resolveSibling(directory.getFileName() + "-new");
+        this.staging = directory.resolveSibling(directory.getFileName() + "-new");
         this.former = directory.resolveSibling(directory.getFileName() + "-former");
     }
 
@@ -50,25 +50,25 @@ final class LogFolder {
         return folder.resolve("current");
     }
 
-    boolean isBegun() {
-        return Files.exists(current().resolve(VOTE));
+    boolean isInitialized() {
+        return Files.exists(current().resolve(VOTE_FILE));
     }
 
     /** Returns the members in the last Raft configuration stored here, or an empty list if none is stored. */
     List<Peer> members() throws IOException {
-        if (!Files.exists(current().resolve(MEMBERS))) {
+        if (!Files.exists(current().resolve(MEMBERS_FILE))) {
             return List.of();
         }
-        return LogEntryProto.parseFrom(Files.readAllBytes(current().resolve(MEMBERS))).getConfigurationEntry()
+        return LogEntryProto.parseFrom(Files.readAllBytes(current().resolve(MEMBERS_FILE))).getConfigurationEntry()
                 .getPeersList().stream().map(peer -> new Peer(peer.getId().toStringUtf8(), peer.getAddress(), -1))
                 .toList();
     }
 
     /** Makes a change of members durable before its entry is purged. Ratis only logs a failed write, and syncs no folder. */
     void syncMembers(LogEntryProto change) throws IOException {
-        Path file = current().resolve(MEMBERS);
+        Path file = current().resolve(MEMBERS_FILE);
         if (!Files.exists(file) || LogEntryProto.parseFrom(Files.readAllBytes(file)).getIndex() < change.getIndex()) {
-            Path next = Files.write(current().resolve(MEMBERS + ".new"), change.toByteArray());
+            Path next = Files.write(current().resolve(MEMBERS_FILE + ".new"), change.toByteArray());
             FileTrees.sync(next);
             Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
         }
@@ -76,8 +76,8 @@ final class LogFolder {
     }
 
     /** Returns whether the log has its segments, or is marked as not having any yet. */
-    boolean isWhole() throws IOException {
-        return isBegun() && (hasSegments() || Files.exists(folder.resolve(BEHIND_FILES)));
+    boolean isIntact() throws IOException {
+        return isInitialized() && (hasSegments() || Files.exists(folder.resolve(EMPTY_LOG_MARKER)));
     }
 
     private boolean hasSegments() throws IOException {
@@ -87,8 +87,8 @@ final class LogFolder {
     }
 
     /** Removes the empty-log marker. From now on, a log without segments counts as lost. */
-    void hasSegment() throws IOException {
-        Files.deleteIfExists(folder.resolve(BEHIND_FILES));
+    void clearEmptyMarker() throws IOException {
+        Files.deleteIfExists(folder.resolve(EMPTY_LOG_MARKER));
     }
 
     /**
@@ -97,38 +97,38 @@ final class LogFolder {
      *
      * @param only the sole member of a new group; if empty, the known members stay, or come from the leader
      */
-    void beginBehind(LogPosition position, Optional<RaftPeer> only) throws IOException {
-        FileTrees.delete(fresh);
-        Path current = Files.createDirectories(fresh.resolve("current"));
+    void resetAfter(LogPosition position, Optional<RaftPeer> only) throws IOException {
+        FileTrees.delete(staging);
+        Path current = Files.createDirectories(staging.resolve("current"));
         Properties vote = new Properties();
-        if (isBegun()) {
-            try (InputStream in = Files.newInputStream(current().resolve(VOTE))) {
+        if (isInitialized()) {
+            try (InputStream in = Files.newInputStream(current().resolve(VOTE_FILE))) {
                 vote.load(in);
             }
         }
         long term = Math.max(position.term(), Long.parseLong(vote.getProperty(TERM, "0")));
         String voted = only.isPresent() ? "" : vote.getProperty(VOTED_FOR, "");
-        Files.writeString(current.resolve(VOTE), TERM + "=" + term + "\n" + VOTED_FOR + "=" + voted + "\n");
+        Files.writeString(current.resolve(VOTE_FILE), TERM + "=" + term + "\n" + VOTED_FOR + "=" + voted + "\n");
         if (only.isPresent()) {
             LogEntryProto members = LogEntryProto.newBuilder().setTerm(position.term()).setIndex(position.index())
                     .setConfigurationEntry(
                             RaftConfigurationProto.newBuilder().addPeers(only.get().getRaftPeerProto()))
                     .build();
-            Files.write(current.resolve(MEMBERS), members.toByteArray());
-        } else if (Files.exists(current().resolve(MEMBERS))) {
-            Files.copy(current().resolve(MEMBERS), current.resolve(MEMBERS));
+            Files.write(current.resolve(MEMBERS_FILE), members.toByteArray());
+        } else if (Files.exists(current().resolve(MEMBERS_FILE))) {
+            Files.copy(current().resolve(MEMBERS_FILE), current.resolve(MEMBERS_FILE));
         }
-        Files.writeString(fresh.resolve(BEHIND_FILES), "");
-        syncAll(fresh);
+        Files.writeString(staging.resolve(EMPTY_LOG_MARKER), "");
+        syncAll(staging);
         swap();
     }
 
     /** Completes an interrupted folder swap. */
-    void finish() throws IOException {
-        if (!Files.exists(folder) && Files.exists(fresh.resolve(BEHIND_FILES))) {
+    void finishSwap() throws IOException {
+        if (!Files.exists(folder) && Files.exists(staging.resolve(EMPTY_LOG_MARKER))) {
             swap();
         }
-        FileTrees.delete(fresh);
+        FileTrees.delete(staging);
         FileTrees.delete(former);
     }
 
@@ -138,7 +138,7 @@ final class LogFolder {
             Files.move(folder, former, StandardCopyOption.ATOMIC_MOVE);
         }
         Files.createDirectories(groups);
-        Files.move(fresh, folder, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(staging, folder, StandardCopyOption.ATOMIC_MOVE);
         FileTrees.sync(groups);
         FileTrees.sync(parent);
         FileTrees.delete(former);

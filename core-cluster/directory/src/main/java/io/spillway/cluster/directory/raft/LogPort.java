@@ -130,7 +130,7 @@ final class LogPort {
                     && answer.getResult() == InstallSnapshotResult.ALREADY_INSTALLED
                     && answer.getSnapshotIndex() + 1 == offer.getNotification().getFirstAvailableTermIndex()
                             .getIndex()) {
-                member.machine().declinedSnapshot();
+                member.machine().onSnapshotDeclined();
             }
             if (reply instanceof CompletableFuture<?> pending) {
                 Append append = new Append(pending, member);

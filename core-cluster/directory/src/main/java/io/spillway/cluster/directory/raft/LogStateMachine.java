@@ -46,7 +46,7 @@ final class LogStateMachine extends BaseStateMachine {
     private final LogFolder folder;
     private final Runnable fallenBehind;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
-    private final Object publishing = new Object();
+    private final Object publishLock = new Object();
 
     /** The last change of members that was applied, until it is known to be on disk. */
     private final AtomicReference<@Nullable LogEntryProto> unsyncedMembers = new AtomicReference<>();
@@ -119,7 +119,7 @@ final class LogStateMachine extends BaseStateMachine {
         LogPosition reached = position.index() >= lastOperation && applied.getIndex() > position.index()
                 ? new LogPosition(applied.getTerm(), applied.getIndex())
                 : position;
-        synchronized (publishing) {
+        synchronized (publishLock) {
             if (reached.compareTo(durable()) > 0) {
                 LogEntryProto members = unsyncedMembers.get();
                 if (members != null) {
@@ -149,7 +149,7 @@ final class LogStateMachine extends BaseStateMachine {
     }
 
     /** Sets the last index that may be purged, even if later entries are durable. */
-    void keepBehind(long index) {
+    void setPurgeLimit(long index) {
         purgeable = index;
 
     }
@@ -177,7 +177,7 @@ final class LogStateMachine extends BaseStateMachine {
      * If this member ends exactly where the leader's log begins, Ratis 3.3 loops: the leader lacks the previous entry and offers a snapshot, and
      * the member declines it. A copy ends that.
      */
-    void declinedSnapshot() {
+    void onSnapshotDeclined() {
         if (declined.incrementAndGet() % MAX_DECLINED == 0) {
             fallenBehind.run();
         }
@@ -229,7 +229,7 @@ final class LogStateMachine extends BaseStateMachine {
     /** A full disk only prevented a new segment, so nothing was written. Any other failure leaves the log in doubt. */
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        logBroken |= !VolumeExhaustedException.isNoRoom(cause);
+        logBroken |= !VolumeExhaustedException.isOutOfSpace(cause);
         fault = cause;
     }
 
@@ -273,7 +273,7 @@ final class LogStateMachine extends BaseStateMachine {
             }
         }
         FileTrees.sync(folder.current());
-        folder.hasSegment();
+        folder.clearEmptyMarker();
         syncedSegment = current;
     }
 }

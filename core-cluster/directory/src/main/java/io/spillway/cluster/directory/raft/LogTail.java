@@ -35,7 +35,7 @@ final class LogTail {
     static final String GIVE_UP = "give-up-damaged-entries";
     private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
     /** The open segment's name is this prefix followed by its first index. */
-    private static final String OPEN = "log_inprogress_";
+    private static final String OPEN_SEGMENT_PREFIX = "log_inprogress_";
     private static final int HEADER_BYTES = "RaftLog1".length();
     private static final int CHECKSUM_BYTES = 4;
     private static final int SECTOR_BYTES = 512;
@@ -57,7 +57,7 @@ final class LogTail {
         this.maxEntryBytes = maxEntryBytes;
         this.durable = durable;
         this.consent = consent;
-        this.lastIndex = Long.parseLong(segment.getFileName().toString().substring(OPEN.length())) - 1;
+        this.lastIndex = Long.parseLong(segment.getFileName().toString().substring(OPEN_SEGMENT_PREFIX.length())) - 1;
     }
 
     /**
@@ -66,22 +66,22 @@ final class LogTail {
      * @param durable the position up to which the directory's files are durable
      * @throws IOException if damaged entries may hold acknowledged writes; the message gives the remedy
      */
-    static void mend(Path logFolder, int maxEntryBytes, LogPosition durable, Path consent) throws IOException {
+    static void repair(Path logFolder, int maxEntryBytes, LogPosition durable, Path consent) throws IOException {
         if (!Files.isDirectory(logFolder)) {
             return;
         }
-        try (DirectoryStream<Path> open = Files.newDirectoryStream(logFolder, OPEN + "*")) {
+        try (DirectoryStream<Path> open = Files.newDirectoryStream(logFolder, OPEN_SEGMENT_PREFIX + "*")) {
             for (Path segment : open) {
                 if (Files.size(segment) > HEADER_BYTES) {
-                    new LogTail(segment, maxEntryBytes + ENVELOPE_BYTES, durable, consent).mend();
+                    new LogTail(segment, maxEntryBytes + ENVELOPE_BYTES, durable, consent).repair();
                 }
             }
         }
     }
 
-    private void mend() throws IOException {
+    private void repair() throws IOException {
         readWholeEntries();
-        ByteBuffer tail = unreadable();
+        ByteBuffer tail = readDamagedTail();
         if (tail.hasRemaining()) {
             long lastDamaged = Math.max(lastIndex + 1, lastWholeEntry(tail));
             if (lastDamaged <= durable.index()) {
@@ -92,12 +92,12 @@ final class LogTail {
                 LOG.warn("{} ends with an unacknowledged entry that was torn by a power failure; its {} bytes are dropped",
                         segment, tail.remaining());
             } else {
-                giveUp(lastDamaged);
+                discardDamagedEntries(lastDamaged);
             }
-            cut();
+            truncate();
         }
         if (lastIndex < durable.index()) {
-            fillUp();
+            padToDurableIndex();
         }
     }
 
@@ -115,7 +115,7 @@ final class LogTail {
     }
 
     /** Returns the bytes after the readable entries, up to the last nonzero byte. */
-    private ByteBuffer unreadable() throws IOException {
+    private ByteBuffer readDamagedTail() throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, Files.size(segment) - end));
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.READ)) {
             while (bytes.hasRemaining() && channel.read(bytes, end + bytes.position()) > 0) {
@@ -171,7 +171,7 @@ final class LogTail {
         if (tail.remaining() > maxEntryBytes) {
             return false;
         }
-        int length = Math.max(tail.remaining(), announced(tail));
+        int length = Math.max(tail.remaining(), declaredLength(tail));
         int at = 0;
         while (at < length) {
             int next = (int) Math.min(length, at + SECTOR_BYTES - (end + at) % SECTOR_BYTES);
@@ -188,7 +188,7 @@ final class LogTail {
     }
 
     /** Returns the declared length of the tail's first entry, or 0 if it is implausible. */
-    private int announced(ByteBuffer tail) {
+    private int declaredLength(ByteBuffer tail) {
         int size = 0;
         for (int i = 0; i < Math.min(4, tail.remaining()); i++) {
             byte digit = tail.get(i);
@@ -200,7 +200,7 @@ final class LogTail {
         return 0;
     }
 
-    private void giveUp(long lastDamaged) throws IOException {
+    private void discardDamagedEntries(long lastDamaged) throws IOException {
         String what = "the Raft log is damaged: " + segment + " at byte " + end + ", entries " + (lastIndex + 1)
                 + " to " + lastDamaged;
         if (!Files.exists(consent)) {
@@ -212,7 +212,7 @@ final class LogTail {
         LOG.error("{}. They were discarded as requested by {}; the damaged segment is saved as {}", what, consent, aside);
     }
 
-    private void cut() throws IOException {
+    private void truncate() throws IOException {
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
             channel.truncate(end);
             channel.force(true);
@@ -220,7 +220,7 @@ final class LogTail {
     }
 
     /** Ratis accepts no gaps, so empty entries replace those that the files already hold. They are never replayed. */
-    private void fillUp() throws IOException {
+    private void padToDurableIndex() throws IOException {
         try (FileChannel channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
             for (long index = lastIndex + 1; index <= durable.index(); index++) {
                 byte[] entry = LogEntryProto.newBuilder().setTerm(durable.term()).setIndex(index)

@@ -21,7 +21,7 @@ import org.apache.ratis.util.TimeDuration;
 public final class NoRatisMetrics extends MetricRegistries {
     @Override
     public RatisMetricRegistry create(MetricRegistryInfo info) {
-        return new Nothing(info);
+        return new NoOpRegistry(info);
     }
 
     @Override
@@ -57,7 +57,7 @@ public final class NoRatisMetrics extends MetricRegistries {
     public void enableConsoleReporter(TimeDuration every) {}
 
     /** A registry, and each counter in it. */
-    private record Nothing(MetricRegistryInfo getMetricRegistryInfo) implements RatisMetricRegistry, LongCounter {
+    private record NoOpRegistry(MetricRegistryInfo getMetricRegistryInfo) implements RatisMetricRegistry, LongCounter {
         @Override
         public Timekeeper timer(String name) {
             return () -> () -> 0;

@@ -36,11 +36,11 @@ import org.slf4j.LoggerFactory;
 final class RaftMember implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
     /** gRPC uses java.util.logging, which forgets a logger's level unless it is strongly referenced. */
-    private static final java.util.logging.Logger QUIET = java.util.logging.Logger
+    private static final java.util.logging.Logger GRPC_LOGGER = java.util.logging.Logger
             .getLogger("org.apache.ratis.thirdparty.io.grpc");
-    private static final Duration START_LIMIT = Duration.ofMinutes(10);
-    private static final Duration CLOSE_LIMIT = Duration.ofMinutes(2);
-    private static final Duration TELL_EVERY = Duration.ofSeconds(10);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration PROGRESS_LOG_INTERVAL = Duration.ofSeconds(10);
 
     private final Membership membership;
     private final LogFolder folder;
@@ -69,13 +69,13 @@ final class RaftMember implements AutoCloseable {
         @Nullable
         LogPosition durable = durableFile.load().orElse(null);
         LogFolder folder = new LogFolder(directory);
-        folder.finish();
-        if (durable != null && !folder.isWhole()) {
+        folder.finishSwap();
+        if (durable != null && !folder.isIntact()) {
             throw new IOException(
                     "the log under " + directory + " is missing although operations up to " + durable.index()
                             + " were written; an empty log would lose what came after them. Restore the folder");
         }
-        LogTail.mend(folder.current(), settings.maxEntryBytes(), durable == null ? LogPosition.START : durable,
+        LogTail.repair(folder.current(), settings.maxEntryBytes(), durable == null ? LogPosition.START : durable,
                 directory.resolve(LogTail.GIVE_UP));
 
         LogStateMachine machine = new LogStateMachine(applier, durableFile, durable, folder, fallenBehind);
@@ -85,7 +85,7 @@ final class RaftMember implements AutoCloseable {
                 .setStateMachine(machine)
                 .setProperties(properties(directory, settings, membership))
                 .setParameters(parameters(membership))
-                .setOption(folder.isBegun() ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT)
+                .setOption(folder.isInitialized() ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT)
                 .build();
         RaftMember member = new RaftMember(membership, folder, server, machine);
         try {
@@ -173,7 +173,7 @@ final class RaftMember implements AutoCloseable {
     private static Parameters parameters(Membership membership) {
         if (membership instanceof Membership.Member member) {
             // Silence the notice about Linux features that gRPC logs at every start.
-            QUIET.setLevel(Level.WARNING);
+            GRPC_LOGGER.setLevel(Level.WARNING);
             return LogPort.outboundOnly(member);
         }
         return new Parameters();
@@ -186,7 +186,7 @@ final class RaftMember implements AutoCloseable {
 
     private void awaitReplay() throws IOException {
         long begun = System.nanoTime();
-        long told = begun;
+        long loggedAt = begun;
         while (true) {
             try {
                 machine.ready().get(100, TimeUnit.MILLISECONDS);
@@ -195,12 +195,12 @@ final class RaftMember implements AutoCloseable {
             } catch (TimeoutException e) {
                 throwIfStopped();
                 long now = System.nanoTime();
-                if (now - begun > START_LIMIT.toNanos()) {
-                    throw new IOException("the Raft log did not become ready in " + START_LIMIT.toMinutes()
+                if (now - begun > START_TIMEOUT.toNanos()) {
+                    throw new IOException("the Raft log did not become ready in " + START_TIMEOUT.toMinutes()
                             + " minutes; the last entry that was applied is " + machine.getLastAppliedTermIndex(), e);
                 }
-                if (now - told > TELL_EVERY.toNanos()) {
-                    told = now;
+                if (now - loggedAt > PROGRESS_LOG_INTERVAL.toNanos()) {
+                    loggedAt = now;
                     LOG.info("still applying the Raft log, since the last stop was not a clean one; at entry {}",
                             machine.getLastAppliedTermIndex().getIndex());
                 }
@@ -234,7 +234,7 @@ final class RaftMember implements AutoCloseable {
 
     /** Returns why the server has stopped, or null while it runs. Ratis may close itself without a failed entry. */
     @Nullable
-    Throwable stopped() {
+    Throwable stopCause() {
         Throwable fault = machine.fault();
         return fault == null && server.getLifeCycleState().isClosingOrClosed()
                 ? new IllegalStateException("Ratis has closed itself")
@@ -330,7 +330,7 @@ final class RaftMember implements AutoCloseable {
         });
         Thread.ofPlatform().daemon().name("directory-log-close").start(closing);
         try {
-            closing.get(CLOSE_LIMIT.toSeconds(), TimeUnit.SECONDS);
+            closing.get(CLOSE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new IOException("the Raft log did not close; restart this node", e);
         } catch (InterruptedException _) {

@@ -47,12 +47,12 @@ public final class ReplicatedLog implements AutoCloseable {
     private static final Duration REOPEN_PAUSE = Duration.ofSeconds(1);
     private static final Duration WATCH_EVERY = Duration.ofSeconds(1);
     /** Bounds the wait for a leader that may have failed. */
-    private static final Duration QUESTION = Duration.ofSeconds(1);
+    private static final Duration READ_INDEX_TIMEOUT = Duration.ofSeconds(1);
     /** In a group, an entry costs messages, a sync and a transaction on every node, so fuller ones are worth a wait. */
     private static final Duration LINGER = Duration.ofMillis(100);
-    private static final Duration HANDING_OVER = Duration.ofSeconds(3);
-    private static final Duration CHANGE_LIMIT = Duration.ofSeconds(40);
-    private static final Duration PURGE_LIMIT = Duration.ofSeconds(10);
+    private static final Duration HANDOVER_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration MEMBERSHIP_CHANGE_TIMEOUT = Duration.ofSeconds(40);
+    private static final Duration PURGE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Ratis stops its writer in well under this after it has closed the log. */
     private static final Duration WAKE_PAUSE = Duration.ofMillis(5);
@@ -66,7 +66,7 @@ public final class ReplicatedLog implements AutoCloseable {
     private final Batcher batcher;
     private final Membership membership;
     private final Runnable fallenBehind;
-    private final JointQuestion<RaftClientReply> current = new JointQuestion<>(this::askWhatIsCurrent);
+    private final CoalescedRead<RaftClientReply> readIndex = new CoalescedRead<>(this::requestReadIndex);
     private final SilentPeers silent = new SilentPeers();
     volatile RaftMember member;
     private long reopenedAt = System.nanoTime();
@@ -107,13 +107,13 @@ public final class ReplicatedLog implements AutoCloseable {
      *
      * @param durable where the log ended; the directory's files hold everything up to there
      */
-    public static void found(Path directory, LogPosition durable, Membership.Member only) throws IOException {
+    public static void bootstrap(Path directory, LogPosition durable, Membership.Member only) throws IOException {
         new DurablePosition(directory).store(durable);
-        new LogFolder(directory).beginBehind(durable, Optional.of(only.peer()));
+        new LogFolder(directory).resetAfter(durable, Optional.of(only.peer()));
     }
 
     /** Whether the log in this directory belongs to one node without others. */
-    public static boolean isOfOneNode(Path directory) throws IOException {
+    public static boolean isSingleNode(Path directory) throws IOException {
         return members(directory).stream().map(Peer::name).toList()
                 .equals(List.of(new Membership.Alone().id().toString()));
     }
@@ -128,9 +128,9 @@ public final class ReplicatedLog implements AutoCloseable {
      *
      * @param copied a position that all the files have reached
      */
-    public static void beginBehind(Path directory, LogPosition copied) throws IOException {
+    public static void resetAfter(Path directory, LogPosition copied) throws IOException {
         Files.createDirectories(directory);
-        new LogFolder(directory).beginBehind(copied, Optional.empty());
+        new LogFolder(directory).resetAfter(copied, Optional.empty());
         new DurablePosition(directory).store(copied);
     }
 
@@ -151,7 +151,7 @@ public final class ReplicatedLog implements AutoCloseable {
                 boolean inactive = last.awaitsActivation();
                 Throwable fault = inactive && wasInactive
                         ? new IllegalStateException("the leader has not activated this member")
-                        : last.stopped();
+                        : last.stopCause();
                 wasInactive = inactive;
                 synchronized (this) {
                     if (closed) {
@@ -160,7 +160,7 @@ public final class ReplicatedLog implements AutoCloseable {
                 }
                 if (fault != null) {
                     last.close();
-                    RaftMember _ = openAgain(last, fault);
+                    RaftMember _ = reopen(last, fault);
                 } else {
                     silent.check(last);
                 }
@@ -197,17 +197,17 @@ public final class ReplicatedLog implements AutoCloseable {
      * Records that the directory's files are synced up to this position. Replay will start after it and any directly
      * following entries without operations, and the log is purged up to there. An earlier position has no effect.
      */
-    public synchronized void durableUpTo(LogPosition position) throws IOException {
+    public synchronized void markDurable(LogPosition position) throws IOException {
         RaftMember running = member;
         running.machine().publishDurable(position);
         if (running.hasLeft()) {
             return;
         }
-        running.machine().keepBehind(purgeable(running));
+        running.machine().setPurgeLimit(purgeable(running));
         try {
             RaftClientReply reply = running.server()
                     .snapshotManagement(SnapshotManagementRequest.newCreate(client, running.id(), LogFolder.GROUP,
-                            calls.incrementAndGet(), PURGE_LIMIT.toMillis(), 1));
+                            calls.incrementAndGet(), PURGE_TIMEOUT.toMillis(), 1));
             if (!reply.isSuccess()) {
                 throw new IOException("the Raft log could not be purged", reply.getException());
             }
@@ -252,15 +252,15 @@ public final class ReplicatedLog implements AutoCloseable {
         }
     }
 
-    /** Returns the durable position, as loaded at startup or since advanced by {@link #durableUpTo}. */
+    /** Returns the durable position, as loaded at startup or since advanced by {@link #markDurable}. */
     public LogPosition durable() {
         return member.machine().durable();
     }
 
     /** Whether a proposal would be written now; a log that has stopped is opened again for it if its cause has passed. */
-    public boolean takesProposals() {
+    public boolean acceptsProposals() {
         LogStateMachine machine = member.machine();
-        return (machine.fault() == null || !machine.isLogBroken()) && applier.canGoOn();
+        return (machine.fault() == null || !machine.isLogBroken()) && applier.canResume();
     }
 
     /** The last entry that was applied. */
@@ -302,11 +302,11 @@ public final class ReplicatedLog implements AutoCloseable {
      */
     private RaftMember running() throws ProposalOutcomeUnknown, InterruptedException {
         RaftMember last = member;
-        Throwable fault = last.stopped();
-        return fault == null ? last : openAgain(last, fault);
+        Throwable fault = last.stopCause();
+        return fault == null ? last : reopen(last, fault);
     }
 
-    private synchronized RaftMember openAgain(RaftMember last, Throwable fault)
+    private synchronized RaftMember reopen(RaftMember last, Throwable fault)
             throws ProposalOutcomeUnknown, InterruptedException {
         if (last != member) {
             return member;
@@ -316,7 +316,7 @@ public final class ReplicatedLog implements AutoCloseable {
             TimeUnit.NANOSECONDS.sleep(pause);
         }
         reopenedAt = System.nanoTime();
-        if (closed || last.machine().isLogBroken() || !applier.canGoOn()) {
+        if (closed || last.machine().isLogBroken() || !applier.canResume()) {
             throw new ProposalOutcomeUnknown("the Raft log has stopped: " + fault.getMessage(), fault);
         }
         try {
@@ -361,7 +361,7 @@ public final class ReplicatedLog implements AutoCloseable {
     }
 
     /** Writes the queued operations and rejects new ones. Written entries can still be marked durable and purged. */
-    public void end() {
+    public void stopProposals() {
         batcher.close();
     }
 
@@ -375,17 +375,17 @@ public final class ReplicatedLog implements AutoCloseable {
      *
      * @throws ProposalOutcomeUnknown if it cannot reach a quorum, or has not caught up in time
      */
-    public void awaitCurrent(Duration patience) throws ProposalOutcomeUnknown {
+    public void awaitCurrent(Duration timeout) throws ProposalOutcomeUnknown {
         if (membership instanceof Membership.Alone) {
             return;
         }
-        long end = System.nanoTime() + patience.toNanos();
+        long end = System.nanoTime() + timeout.toNanos();
         @Nullable
         Throwable last = null;
         try {
             do {
                 try {
-                    RaftClientReply reply = current.ask().get(Math.max(1, end - System.nanoTime()),
+                    RaftClientReply reply = readIndex.read().get(Math.max(1, end - System.nanoTime()),
                             TimeUnit.NANOSECONDS);
                     if (reply.isSuccess()) {
                         return;
@@ -405,12 +405,12 @@ public final class ReplicatedLog implements AutoCloseable {
         throw new ProposalOutcomeUnknown("this node cannot reach a quorum, or is still catching up with it", last);
     }
 
-    private CompletableFuture<RaftClientReply> askWhatIsCurrent() {
+    private CompletableFuture<RaftClientReply> requestReadIndex() {
         try {
             return member.server()
                     .submitClientRequestAsync(request(new byte[0], RaftClientRequest.readRequestType()))
-                    .orTimeout(QUESTION.toMillis(), TimeUnit.MILLISECONDS)
-                    .whenComplete((reply, failure) -> silent.read(failure == null && reply.isSuccess()));
+                    .orTimeout(READ_INDEX_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .whenComplete((reply, failure) -> silent.recordReadOutcome(failure == null && reply.isSuccess()));
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -452,7 +452,7 @@ public final class ReplicatedLog implements AutoCloseable {
      *
      * @throws IOException if the members are not the expected ones, the group has not agreed, or a new member has not caught up
      */
-    public void change(List<Peer> expected, List<Peer> members) throws IOException {
+    public void changeMembers(List<Peer> expected, List<Peer> members) throws IOException {
         RaftMember leading = member;
         var change = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
@@ -462,7 +462,7 @@ public final class ReplicatedLog implements AutoCloseable {
             RaftClientReply reply = leading.server()
                     .setConfigurationAsync(new SetConfigurationRequest(client, leading.id(), LogFolder.GROUP,
                             calls.incrementAndGet(), change))
-                    .get(CHANGE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+                    .get(MEMBERSHIP_CHANGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             if (!reply.isSuccess()) {
                 throw new IOException("the membership change was rejected: " + reply.getException(), reply.getException());
             }
@@ -490,20 +490,20 @@ public final class ReplicatedLog implements AutoCloseable {
     }
 
     /** Transfers leadership to the most up-to-date eligible member, if this member is the leader. */
-    public void handOver(Predicate<Peer> suits) {
+    public void handOver(Predicate<Peer> eligible) {
         RaftMember leading = member;
         if (membership instanceof Membership.Alone || !leading.leads()) {
             return;
         }
         Optional<Peer> next = peers().stream().filter(peer -> !peer.name().equals(leading.id().toString()))
-                .filter(suits).max(Comparator.comparingLong(Peer::commit));
+                .filter(eligible).max(Comparator.comparingLong(Peer::commit));
         if (next.isEmpty()) {
             return;
         }
         try {
             var _ = leading.server()
                     .transferLeadershipAsync(new TransferLeadershipRequest(client, leading.id(), LogFolder.GROUP,
-                            calls.incrementAndGet(), RaftPeerId.valueOf(next.get().name()), HANDING_OVER.toMillis()));
+                            calls.incrementAndGet(), RaftPeerId.valueOf(next.get().name()), HANDOVER_TIMEOUT.toMillis()));
         } catch (IOException e) {
             LOG.warn("leadership cannot be transferred to another node: {}", e.getMessage());
         }
@@ -518,7 +518,7 @@ public final class ReplicatedLog implements AutoCloseable {
             LogBudget.NODE.release(client);
             RaftMember last = member;
             Thread writer = last.machine().writer();
-            if (writer != null && last.stopped() == null
+            if (writer != null && last.stopCause() == null
                     && last.division().getRaftLog() instanceof RaftLogBase log) {
                 Thread.ofVirtual().name("directory-log-end").start(() -> endWriter(log, writer));
             }

@@ -24,10 +24,10 @@ public record ReplicatedLogSettings(int maxEntryBytes, int maxBatch, int maxWait
      */
     public static final ReplicatedLogSettings SMALL = new ReplicatedLogSettings(256 << 10, 512, 2048, 1 << 20, 64 << 20,
             Duration.ofMinutes(10),
-            Duration.ofSeconds(10), Hardware.here().cores());
+            Duration.ofSeconds(10), Hardware.detect().cores());
     public static final ReplicatedLogSettings NORMAL = new ReplicatedLogSettings(1 << 20, 1024, 8192, 4 << 20,
             256 << 20, Duration.ofMinutes(10),
-            Duration.ofSeconds(10), Hardware.here().cores());
+            Duration.ofSeconds(10), Hardware.detect().cores());
 
     public ReplicatedLogSettings {
         if (maxEntryBytes < 4096 || segmentBytes < maxEntryBytes) {

@@ -31,13 +31,13 @@ final class SilentPeers {
     private volatile boolean readFailed;
 
     /** Records the outcome of a request for the leader's read index. */
-    void read(boolean answered) {
+    void recordReadOutcome(boolean answered) {
         readFailed = !answered;
     }
 
     /** Called once a second, by one thread. */
     void check(RaftMember member) throws IOException {
-        Set<RaftPeerId> silent = member.hasLeft() ? Set.of() : silent(member);
+        Set<RaftPeerId> silent = member.hasLeft() ? Set.of() : findSilentPeers(member);
         silentChecks.keySet().retainAll(silent);
         RaftServerRpc rpc = member.server().getServerRpc();
         for (RaftPeerId peer : silent) {
@@ -50,7 +50,7 @@ final class SilentPeers {
         }
     }
 
-    private Set<RaftPeerId> silent(RaftMember member) throws IOException {
+    private Set<RaftPeerId> findSilentPeers(RaftMember member) throws IOException {
         DivisionInfo info = member.division().getInfo();
         RaftPeerId leader = info.getLeaderId();
         Set<RaftPeerId> silent = new HashSet<>();

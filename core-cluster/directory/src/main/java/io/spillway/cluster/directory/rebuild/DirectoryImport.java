@@ -15,7 +15,7 @@ import io.spillway.cluster.directory.NamespaceCommand.Count;
 import io.spillway.cluster.directory.container.ContainerFiles;
 import io.spillway.cluster.directory.container.ContainerImport;
 import io.spillway.cluster.directory.group.WorkIndex;
-import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.Database;
 
@@ -57,7 +57,7 @@ public final class DirectoryImport {
     public void addContainers(ContainerSource source, Instant now) throws IOException {
         // Only names the files; it opens none.
         ContainerFiles files = new ContainerFiles(folder.resolve("containers"), 1, InstantSource.system());
-        try (NamespaceRefit namespace = NamespaceRefit.open(namespaceFile());
+        try (NamespaceRestore namespace = NamespaceRestore.open(namespaceFile());
                 WorkIndex index = WorkIndex.open(folder.resolve("group.db"), true)) {
             long time = now.toEpochMilli();
             for (ContainerEntry entry : namespace.entries()) {
@@ -67,7 +67,7 @@ public final class DirectoryImport {
                 if (imported.isPresent()) {
                     ContainerImport.Imported file = imported.get();
                     index.add(file.ref(), Optional.of(file.work()));
-                    namespace.count(new Count(file.ref(), file.account(), file.usage()));
+                    namespace.storeUsage(new Count(file.ref(), file.account(), file.usage()));
                     time = Math.max(time, file.time().toEpochMilli());
                 } else if (entry.state() == ContainerEntry.State.DRAINING) {
                     namespace.remove(entry.ref());
@@ -76,7 +76,7 @@ public final class DirectoryImport {
                     index.add(entry.ref(), Optional.empty());
                 }
             }
-            index.noteTime(time, now.toEpochMilli(), LogPosition.START.index());
+            index.saveTime(time, now.toEpochMilli(), LogPosition.START.index());
             namespace.commit(0);
         }
     }

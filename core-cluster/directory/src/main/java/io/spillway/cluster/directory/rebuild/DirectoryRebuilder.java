@@ -25,9 +25,9 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.restore.DirectoryRebuild;
-import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects;
-import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
@@ -35,16 +35,16 @@ import io.spillway.cluster.directory.SealedTarget;
 import io.spillway.cluster.directory.container.BackupIncrement;
 import io.spillway.cluster.directory.container.ChunkRelink;
 import io.spillway.cluster.directory.container.ContainerFiles;
-import io.spillway.cluster.directory.container.ContainerRefit;
-import io.spillway.cluster.directory.container.ContainerRefit.Facts;
-import io.spillway.cluster.directory.container.ContainerRefit.Manner;
-import io.spillway.cluster.directory.container.ContainerRefit.Refitted;
+import io.spillway.cluster.directory.container.ContainerRestore;
+import io.spillway.cluster.directory.container.ContainerRestore.BackupSummary;
+import io.spillway.cluster.directory.container.ContainerRestore.RestoreOptions;
+import io.spillway.cluster.directory.container.ContainerRestore.RestoreResult;
 import io.spillway.cluster.directory.container.ContainerSurvey;
 import io.spillway.cluster.directory.container.InlineBodies;
-import io.spillway.cluster.directory.container.VolumesAtHand;
+import io.spillway.cluster.directory.container.AvailableVolumes;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.namespace.NamespaceFile;
-import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.cluster.directory.raft.LogPosition;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 import io.spillway.cluster.directory.sqlite.Database;
@@ -60,9 +60,9 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     private final Path scratch;
     private final ContainerFiles files;
     /** One entry per container. */
-    private final Map<ContainerRef, Facts> facts = new LinkedHashMap<>();
+    private final Map<ContainerRef, BackupSummary> facts = new LinkedHashMap<>();
     private final Map<ContainerRef, Backup> backups = new LinkedHashMap<>();
-    private final Inheritance inheritance;
+    private final InheritedBuckets inheritance;
     private Optional<ChunkRelink.Locator> locator = Optional.empty();
 
     private boolean readOnly;
@@ -100,7 +100,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
      * @param volumes the former node's volumes that are available
      * @param graces the grace periods for the garbage of deleted containers
      */
-    public record Settings(Path folder, Set<VolumeId> volumes, Graces graces, Secrets secrets) {
+    public record Settings(Path folder, Set<VolumeId> volumes, Graces graces, Secrets verifyOrDropSecrets) {
         public Settings {
             folder = folder.toAbsolutePath();
             volumes = Set.copyOf(volumes);
@@ -110,10 +110,10 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     private DirectoryRebuilder(Settings settings, InstantSource clock) {
         this.settings = settings;
         this.clock = clock;
-        this.scratch = RestoredMark.unfinished(settings.folder());
+        this.scratch = RestoredMark.stagingFolder(settings.folder());
         // Only computes the files' paths; it opens none.
         this.files = new ContainerFiles(scratch.resolve("containers"), 1, InstantSource.system());
-        this.inheritance = new Inheritance(scratch.resolve("directory.db"), facts);
+        this.inheritance = new InheritedBuckets(scratch.resolve("directory.db"), facts);
     }
 
     /**
@@ -144,15 +144,15 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     }
 
     @Override
-    public void takeNamespace(Path copy) throws UnusableCopyException, IOException {
+    public void addNamespaceBackup(Path copy) throws UnusableBackupException, IOException {
         checkNamespace(copy);
         Database.deleteWithCompanions(scratch.resolve("directory.db"));
         Files.move(copy, scratch.resolve("directory.db"));
     }
 
-    private static void checkNamespace(Path copy) throws UnusableCopyException, IOException {
+    private static void checkNamespace(Path copy) throws UnusableBackupException, IOException {
         try {
-            NamespaceRefit.check(copy);
+            NamespaceRestore.verifyBackup(copy);
         } catch (FormatTooNewException e) {
             throw tooNew(e);
         }
@@ -160,15 +160,15 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
 
     /** The targets that the namespace's copy lists; none without one. */
     public List<SealedTarget> targets() {
-        try (NamespaceRefit namespace = NamespaceRefit.open(scratch.resolve("directory.db"))) {
+        try (NamespaceRestore namespace = NamespaceRestore.open(scratch.resolve("directory.db"))) {
             return namespace.targets();
         }
     }
 
     @Override
-    public void takeContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
-            throws UnusableCopyException, IOException {
-        take(check(container, copy, backup), copy, backup, made);
+    public void addContainerBackup(ContainerRef container, Path copy, RemoteObject backup, Instant made)
+            throws UnusableBackupException, IOException {
+        addContainerFile(check(container, copy, backup), copy, backup, made);
     }
 
     @Override
@@ -177,38 +177,38 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     }
 
     @Override
-    public void fillInline(ContainerRef container, Path copy) throws UnusableCopyException {
-        Facts _ = ContainerRefit.check(copy, container);
-        InlineBodies.fill(files.pathOf(container), copy);
+    public void fillInline(ContainerRef container, Path copy) throws UnusableBackupException {
+        BackupSummary _ = ContainerRestore.verifyBackup(copy, container);
+        InlineBodies.fillMissing(files.pathOf(container), copy);
     }
 
     @Override
     public FormerOwner formerOwner(ClusterId cluster) {
         return new FormerOwner() {
             @Override
-            public void takeNamespace(Path copy) throws UnusableCopyException, IOException {
+            public void addNamespaceBackup(Path copy) throws UnusableBackupException, IOException {
                 checkNamespace(copy);
-                inheritance.takeNamespace(cluster, copy);
+                inheritance.addNamespace(cluster, copy);
             }
 
             @Override
             public void offerContainer(ContainerRef container, Path copy, RemoteObject backup, Instant made)
-                    throws UnusableCopyException, IOException {
-                Facts found = check(container, copy, backup);
+                    throws UnusableBackupException, IOException {
+                BackupSummary found = check(container, copy, backup);
                 if (inheritance.accept(cluster, found)) {
-                    take(found, copy, backup, made);
+                    addContainerFile(found, copy, backup, made);
                 }
             }
         };
     }
 
-    private static Facts check(ContainerRef container, Path copy, RemoteObject backup)
-            throws UnusableCopyException, IOException {
+    private static BackupSummary check(ContainerRef container, Path copy, RemoteObject backup)
+            throws UnusableBackupException, IOException {
         try {
-            Facts found = ContainerRefit.check(copy, container);
+            BackupSummary found = ContainerRestore.verifyBackup(copy, container);
             NamespaceName namespace = NamespaceName.of(backup.target());
             if (!namespace.isDefault() && !namespace.contains(found.account())) {
-                throw new UnusableCopyException(
+                throw new UnusableBackupException(
                         "a target of namespace " + namespace + " gets no backups of bucket " + found.name());
             }
             return found;
@@ -217,7 +217,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         }
     }
 
-    private void take(Facts found, Path copy, RemoteObject backup, Instant made) throws IOException {
+    private void addContainerFile(BackupSummary found, Path copy, RemoteObject backup, Instant made) throws IOException {
         ContainerRef container = found.ref();
         Path place = files.pathOf(container);
         Files.createDirectories(Objects.requireNonNull(place.getParent(), "a container's file has a folder"));
@@ -227,7 +227,7 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     }
 
     @Override
-    public void merge(Path full, Path increment) throws UnusableCopyException, IOException {
+    public void merge(Path full, Path increment) throws UnusableBackupException, IOException {
         try {
             BackupIncrement.apply(full, increment);
         } catch (FormatTooNewException e) {
@@ -243,42 +243,42 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
     }
 
     @Override
-    public Rebuilt assemble(long newestTerm, LostObjects lost) throws IOException {
+    public RebuildResult assemble(long newestTerm, LostObjectListener lost) throws IOException {
         Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
-        Manner manner = new Manner(now, settings.graces(),
-                new VolumesAtHand(settings.volumes()));
-        Tally tally = new Tally(manner.volumes(), lost);
-        try (NamespaceRefit namespace = NamespaceRefit.open(scratch.resolve("directory.db"));
+        RestoreOptions manner = new RestoreOptions(now, settings.graces(),
+                new AvailableVolumes(settings.volumes()));
+        RebuildTally tally = new RebuildTally(manner.volumes(), lost);
+        try (NamespaceRestore namespace = NamespaceRestore.open(scratch.resolve("directory.db"));
                 WorkIndex index = WorkIndex.open(scratch.resolve("group.db"), true)) {
-            List<Rebuilt.Finding> findings = new ArrayList<>(inheritance.settle(namespace, now));
+            List<RebuildResult.Finding> findings = new ArrayList<>(inheritance.registerAccepted(namespace, now));
             NameClaims.Decision names = NameClaims.decide(namespace, facts);
             findings.addAll(names.findings());
-            namespace.forgetUsage();
-            facts.values().forEach(file -> namespace.raise(file.level()));
+            namespace.clearUsage();
+            facts.values().forEach(file -> namespace.raiseLevel(file.level()));
             Instant oldest = backups.values().stream().map(Backup::made).filter(now::isAfter)
                     .min(Comparator.naturalOrder()).orElse(Instant.EPOCH);
-            for (Facts file : facts.values()) {
-                Optional<ContainerRefit.Fate> fate = Optional.ofNullable(names.fates().get(file.ref()));
+            for (BackupSummary file : facts.values()) {
+                Optional<ContainerRestore.Fate> fate = Optional.ofNullable(names.fates().get(file.ref()));
                 if (fate.isPresent()) {
                     if (locator.isPresent()) {
                         ChunkRelink.apply(files.pathOf(file.ref()), locator.get(), oldest);
                     }
-                    bring(file, fate.get(), manner, namespace, index, tally);
+                    refitContainer(file, fate.get(), manner, namespace, index, tally);
                 } else {
                     Database.deleteWithCompanions(files.pathOf(file.ref()));
                 }
             }
             names.missing().forEach(ref -> index.add(ref, Optional.empty()));
             // No operation of the new log is to seem older than one of the former, or than a backup that lacks it.
-            index.noteTime(Stream.concat(facts.values().stream().map(Facts::latest),
+            index.saveTime(Stream.concat(facts.values().stream().map(BackupSummary::latest),
                     backups.values().stream().map(Backup::made)).reduce(now, DirectoryRebuilder::later)
                     .toEpochMilli(), now.toEpochMilli(), LogPosition.START.index());
             if (readOnly) {
                 namespace.dropAccessAndWork();
             }
-            Rebuilt.Dropped dropped = secrets(namespace);
+            RebuildResult.Dropped dropped = verifyOrDropSecrets(namespace);
             namespace.commit(Math.max(newestTerm, tally.newestTerm()));
-            Rebuilt rebuilt = tally.rebuilt(findings, dropped);
+            RebuildResult rebuilt = tally.toReport(findings, dropped);
             new RestoredMark(now, rebuilt.lostVolumes()).write(scratch);
             return rebuilt;
         } catch (DamagedFileException | VolumeFailedException e) {
@@ -286,24 +286,24 @@ public final class DirectoryRebuilder implements DirectoryRebuild {
         }
     }
 
-    private Rebuilt.Dropped secrets(NamespaceRefit namespace) throws IOException {
-        return switch (settings.secrets()) {
+    private RebuildResult.Dropped verifyOrDropSecrets(NamespaceRestore namespace) throws IOException {
+        return switch (settings.verifyOrDropSecrets()) {
             case Secrets.Kept(var opener) -> {
                 opener.open(namespace.keys(), namespace.targets());
                 namespace.fence();
-                yield Rebuilt.Dropped.NOTHING;
+                yield RebuildResult.Dropped.NOTHING;
             }
             case Secrets.Dropped _ -> namespace.dropSecrets();
         };
     }
 
-    private void bring(Facts file, ContainerRefit.Fate fate, Manner manner, NamespaceRefit namespace, WorkIndex index,
-            Tally tally) throws IOException {
+    private void refitContainer(BackupSummary file, ContainerRestore.Fate fate, RestoreOptions manner, NamespaceRestore namespace, WorkIndex index,
+            RebuildTally tally) throws IOException {
         Path path = files.pathOf(file.ref());
         Backup backup = Objects.requireNonNull(backups.get(file.ref()), "every file came from a backup");
-        Refitted refitted = ContainerRefit.refit(path, backup.object(), backup.made(), fate, manner);
+        RestoreResult refitted = ContainerRestore.prepareForNewLog(path, backup.object(), backup.made(), fate, manner);
         index.add(file.ref(), Optional.of(refitted.work()));
-        namespace.count(new Count(file.ref(), file.account(), refitted.usage()));
+        namespace.storeUsage(new Count(file.ref(), file.account(), refitted.usage()));
         try (ContainerSurvey survey = new ContainerSurvey(path)) {
             tally.add(file, fate, refitted, survey, backup.object().target(), backup.made());
         }

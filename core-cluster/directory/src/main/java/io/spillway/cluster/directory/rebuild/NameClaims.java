@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
-import io.spillway.cluster.api.restore.Rebuilt.Finding;
+import io.spillway.cluster.api.restore.RebuildResult.Finding;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry.State;
-import io.spillway.cluster.directory.container.ContainerRefit.Facts;
-import io.spillway.cluster.directory.container.ContainerRefit.Fate;
-import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.cluster.directory.container.ContainerRestore.BackupSummary;
+import io.spillway.cluster.directory.container.ContainerRestore.Fate;
+import io.spillway.cluster.directory.namespace.NamespaceRestore;
 
 /**
  * Reconciles the namespace's rows with the containers' files. Each was backed up at a different time, so a file may be
@@ -28,20 +28,20 @@ import io.spillway.cluster.directory.namespace.NamespaceRefit;
  * wins its name, because the previous bucket of that name must have been deleted.
  */
 final class NameClaims {
-    private final NamespaceRefit namespace;
-    private final Map<ContainerRef, Facts> files;
+    private final NamespaceRestore namespace;
+    private final Map<ContainerRef, BackupSummary> files;
     private final Map<ContainerName, ContainerEntry> holders = new HashMap<>();
     private final Map<ContainerName, List<Claim>> claims = new TreeMap<>(Comparator.comparing(ContainerName::value));
     private final Map<ContainerRef, Fate> fates = new LinkedHashMap<>();
     private final Set<ContainerRef> missing = new LinkedHashSet<>();
     private final List<Finding> findings = new ArrayList<>();
 
-    private NameClaims(NamespaceRefit namespace, Map<ContainerRef, Facts> files) {
+    private NameClaims(NamespaceRestore namespace, Map<ContainerRef, BackupSummary> files) {
         this.namespace = namespace;
         this.files = files;
     }
 
-    private record Claim(Facts facts, long incarnation) {}
+    private record Claim(BackupSummary facts, long incarnation) {}
 
     /**
      * The result, which is already written to the rows.
@@ -51,21 +51,21 @@ final class NameClaims {
      */
     record Decision(Map<ContainerRef, Fate> fates, Set<ContainerRef> missing, List<Finding> findings) {}
 
-    static Decision decide(NamespaceRefit namespace, Map<ContainerRef, Facts> files) {
+    static Decision decide(NamespaceRestore namespace, Map<ContainerRef, BackupSummary> files) {
         return new NameClaims(namespace, files).decide();
     }
 
     private Decision decide() {
         List<ContainerEntry> rows = namespace.entries();
-        rows.forEach(this::row);
-        Map<ContainerRef, Facts> unlisted = new LinkedHashMap<>(files);
+        rows.forEach(this::reconcileRow);
+        Map<ContainerRef, BackupSummary> unlisted = new LinkedHashMap<>(files);
         rows.forEach(row -> unlisted.remove(row.ref()));
-        unlisted.values().forEach(this::unlisted);
-        claims.values().forEach(this::settle);
+        unlisted.values().forEach(this::reconcileUnlistedFile);
+        claims.values().forEach(this::resolveClaims);
         return new Decision(fates, missing, findings);
     }
 
-    private void row(ContainerEntry row) {
+    private void reconcileRow(ContainerEntry row) {
         boolean there = files.containsKey(row.ref());
         switch (row.state()) {
             case CREATING, CREATING_LOCKING, CREATING_FOLLOWING -> {
@@ -94,8 +94,8 @@ final class NameClaims {
         }
     }
 
-    private void unlisted(Facts facts) {
-        Optional<Long> incarnation = NamespaceRefit.incarnationOf(facts.ref(), facts.account(), facts.name());
+    private void reconcileUnlistedFile(BackupSummary facts) {
+        Optional<Long> incarnation = NamespaceRestore.incarnationOf(facts.ref(), facts.account(), facts.name());
         if (incarnation.isEmpty()) {
             findings.add(new Finding.LeftOut(facts.ref(), facts.account(), facts.name()));
         } else if (!facts.open() || incarnation.get() <= namespace.lastIncarnation(facts.account(), facts.name())) {
@@ -105,12 +105,12 @@ final class NameClaims {
         }
     }
 
-    private void settle(List<Claim> rivals) {
+    private void resolveClaims(List<Claim> rivals) {
         Map<AccountName, Claim> newest = new HashMap<>();
         rivals.forEach(claim -> newest.merge(claim.facts().account(), claim,
                 (one, other) -> one.incarnation() > other.incarnation() ? one : other));
         Claim winner = latest(newest.values());
-        Facts facts = winner.facts();
+        BackupSummary facts = winner.facts();
         supersede(Optional.ofNullable(holders.get(facts.name())));
         for (Claim claim : rivals) {
             if (claim.equals(winner)) {
@@ -119,7 +119,7 @@ final class NameClaims {
                 findings.add(new Finding.WithoutRow(facts.ref(), facts.account(), facts.name()));
             } else if (claim.facts().account().equals(facts.account())) {
                 namespace.add(entry(claim, State.DRAINING));
-                goes(claim.facts().ref(), claim.facts().account(), claim.facts().name());
+                markSuperseded(claim.facts().ref(), claim.facts().account(), claim.facts().name());
             } else {
                 findings.add(new Finding.LeftOut(claim.facts().ref(), claim.facts().account(), claim.facts().name()));
             }
@@ -137,7 +137,7 @@ final class NameClaims {
         ContainerEntry holder = former.get();
         if (files.containsKey(holder.ref())) {
             namespace.drain(holder.ref());
-            goes(holder.ref(), holder.account(), holder.name());
+            markSuperseded(holder.ref(), holder.account(), holder.name());
         } else {
             namespace.remove(holder.ref());
             missing.remove(holder.ref());
@@ -147,13 +147,13 @@ final class NameClaims {
         }
     }
 
-    private void goes(ContainerRef ref, AccountName account, ContainerName name) {
+    private void markSuperseded(ContainerRef ref, AccountName account, ContainerName name) {
         fates.put(ref, Fate.GOES);
         findings.add(new Finding.Superseded(ref, account, name));
     }
 
     private static ContainerEntry entry(Claim claim, State state) {
-        Facts facts = claim.facts();
+        BackupSummary facts = claim.facts();
         return new ContainerEntry(facts.ref(), facts.account(), facts.name(), claim.incarnation(), facts.earliest(),
                 Optional.empty(), state);
     }

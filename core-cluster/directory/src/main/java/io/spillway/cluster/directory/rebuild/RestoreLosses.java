@@ -14,19 +14,19 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.ReplicatedFile;
 
 /** Keeps the volumes and objects that the last restore lost in the directory, where every node finds them. */
 public final class RestoreLosses {
     /** The restore writes this file beside the directory's folder. */
-    public static final String LIST = "lost-objects.jsonl";
-    private static final String MARK = "losses/mark";
+    public static final String LOST_OBJECTS_FILE = "lost-objects.jsonl";
+    private static final String MARK_ROW = "losses/mark";
 
-    private final KeptTexts texts;
+    private final StateStore texts;
     private final Path directory;
 
-    public RestoreLosses(KeptTexts texts, Path directory) {
+    public RestoreLosses(StateStore texts, Path directory) {
         this.texts = texts;
         this.directory = directory;
     }
@@ -37,10 +37,10 @@ public final class RestoreLosses {
         if (mark.isEmpty()) {
             return;
         }
-        Path file = directory.resolveSibling(LIST);
+        Path file = directory.resolveSibling(LOST_OBJECTS_FILE);
         try (InputStream lines = Files.exists(file) ? Files.newInputStream(file) : InputStream.nullInputStream()) {
             list().write(lines);
-            texts.keep(MARK, mark.get().text());
+            texts.save(MARK_ROW, mark.get().text());
         } catch (ObjectStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -55,13 +55,13 @@ public final class RestoreLosses {
         } else if (!latest.equals(known)) {
             Set<VolumeId> lost = new HashSet<>(known.get().lost());
             lost.addAll(latest.orElseThrow().lost());
-            texts.keep(MARK, new RestoredMark(latest.orElseThrow().at(), lost).text());
+            texts.save(MARK_ROW, new RestoredMark(latest.orElseThrow().at(), lost).text());
         }
     }
 
     /** Publishes the recovery of one group. Known losses stay. */
     public void publishRecovery(Instant at) throws IOException, ObjectStoreException {
-        texts.keep(MARK, new RestoredMark(at, mark().map(RestoredMark::lost).orElse(Set.of())).text());
+        texts.save(MARK_ROW, new RestoredMark(at, mark().map(RestoredMark::lost).orElse(Set.of())).text());
     }
 
     /** The last restore of the cluster, on whichever node it ran. */
@@ -71,12 +71,12 @@ public final class RestoreLosses {
     }
 
     public boolean hasList() {
-        return list().exists() || Files.exists(directory.resolveSibling(LIST));
+        return list().exists() || Files.exists(directory.resolveSibling(LOST_OBJECTS_FILE));
     }
 
     /** Reads the lost objects, a line of JSON each. */
     public BufferedReader readList() throws IOException {
-        return list().readOr(directory.resolveSibling(LIST));
+        return list().readOr(directory.resolveSibling(LOST_OBJECTS_FILE));
     }
 
     private ReplicatedFile list() {
@@ -84,7 +84,7 @@ public final class RestoreLosses {
     }
 
     /** When the cluster was last restored, or one of its groups recovered. */
-    public static Optional<Instant> publishedAt(KeptTexts texts) throws ObjectStoreException {
+    public static Optional<Instant> publishedAt(StateStore texts) throws ObjectStoreException {
         try {
             return published(texts).map(RestoredMark::at);
         } catch (IOException e) {
@@ -92,8 +92,8 @@ public final class RestoreLosses {
         }
     }
 
-    private static Optional<RestoredMark> published(KeptTexts texts) throws IOException {
-        Optional<String> text = texts.find(MARK);
-        return text.isEmpty() ? Optional.empty() : Optional.of(RestoredMark.parse(text.get(), "the record " + MARK));
+    private static Optional<RestoredMark> published(StateStore texts) throws IOException {
+        Optional<String> text = texts.find(MARK_ROW);
+        return text.isEmpty() ? Optional.empty() : Optional.of(RestoredMark.parse(text.get(), "the record " + MARK_ROW));
     }
 }

@@ -23,7 +23,7 @@ import io.spillway.cluster.api.name.VolumeId;
  * @param lost the former node's volumes that were missing
  */
 public record RestoredMark(Instant at, Set<VolumeId> lost) {
-    private static final String NAME = "restored";
+    private static final String FILE_NAME = "restored";
     private static final String FORMAT = "1";
 
     public RestoredMark {
@@ -36,11 +36,11 @@ public record RestoredMark(Instant at, Set<VolumeId> lost) {
      * @throws IOException if it cannot be read, or a restore into the directory was interrupted
      */
     public static Optional<RestoredMark> of(Path directory) throws IOException {
-        if (Files.exists(unfinished(directory))) {
+        if (Files.exists(stagingFolder(directory))) {
             throw new IOException("a restore into " + directory + " was interrupted; run it again, or remove "
-                    + unfinished(directory) + " if nothing is to be restored");
+                    + stagingFolder(directory) + " if nothing is to be restored");
         }
-        Path file = directory.resolve(NAME);
+        Path file = directory.resolve(FILE_NAME);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
@@ -64,7 +64,7 @@ public record RestoredMark(Instant at, Set<VolumeId> lost) {
     }
 
     public void write(Path directory) throws IOException {
-        FileTrees.replace(directory.resolve(NAME), text().getBytes(StandardCharsets.UTF_8));
+        FileTrees.replace(directory.resolve(FILE_NAME), text().getBytes(StandardCharsets.UTF_8));
     }
 
     String text() {
@@ -73,7 +73,7 @@ public record RestoredMark(Instant at, Set<VolumeId> lost) {
     }
 
     /** Returns the folder in which a directory is built until it is complete. */
-    static Path unfinished(Path directory) {
+    static Path stagingFolder(Path directory) {
         return directory.resolveSibling(directory.getFileName() + ".restoring");
     }
 }

@@ -37,13 +37,13 @@ public final class SalvageCatalog implements AutoCloseable {
     }
 
     /** An expired version gets no key, so that neither it nor its data is listed. */
-    public synchronized void list(BackupContents.Listed version) {
+    public synchronized void addItem(BackupContents.ListedVersion version) {
         file.update("INSERT OR IGNORE INTO item VALUES (?,?,?)", version.version().value(),
                 version.expired() ? null : version.key().utf8(), version.stamp());
     }
 
     /** Changes nothing if the id is listed already, under whichever key. */
-    public synchronized void list(ObjectKey key, String id) {
+    public synchronized void addItem(ObjectKey key, String id) {
         file.update("INSERT OR IGNORE INTO item VALUES (?,?,?)", id, key.utf8(), AFTER_BACKUP);
     }
 
@@ -73,7 +73,7 @@ public final class SalvageCatalog implements AutoCloseable {
         Queue<Item> unknown = new ArrayDeque<>(all.stream().filter(item -> !item.backedUp).toList());
         List<Item> ordered = new ArrayList<>();
         for (Item known : all.stream().filter(Item::backedUp).toList()) {
-            while (!unknown.isEmpty() && unknown.element().id.written().isBefore(known.id.written())) {
+            while (!unknown.isEmpty() && unknown.element().id.writtenAt().isBefore(known.id.writtenAt())) {
                 ordered.add(new Item(unknown.remove().id, false, true));
             }
             ordered.add(known);

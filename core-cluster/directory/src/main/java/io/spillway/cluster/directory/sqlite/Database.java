@@ -39,7 +39,7 @@ public final class Database implements AutoCloseable {
     /** The page cache is small so that hundreds of files can be open. The operating system caches the rest. */
     static final int CACHE_KIB = 256;
     /** A writer of the same file holds its lock for one transaction; readers of WAL do not wait at all. */
-    private static final int BUSY_MILLIS = 10_000;
+    private static final int BUSY_TIMEOUT_MILLIS = 10_000;
     /** The flusher checkpoints long before 32 MiB. No checkpoint passes an open reader: see {@link LoggedFile#step}. */
     static final int AUTOCHECKPOINT_PAGES = 8192;
 
@@ -50,7 +50,7 @@ public final class Database implements AutoCloseable {
      * The size to which a restarted WAL is truncated. It is about what a busy file writes between flushes, since
      * overwriting is cheaper than growing. The WAL is deleted when the file closes.
      */
-    static final int WAL_KEPT_BYTES = 16 << 20;
+    static final int WAL_SIZE_LIMIT_BYTES = 16 << 20;
 
     private final Path file;
     private final Set<String> knownTables = new HashSet<>();
@@ -72,7 +72,7 @@ public final class Database implements AutoCloseable {
      * Creates a file atomically: it is written under a temporary name, synced and renamed. Leftovers of a crash or of
      * an earlier file are deleted first, or SQLite would apply their WAL to this file.
      */
-    public static void create(Path file, FileFormat format, Fill fill) {
+    public static void create(Path file, FileFormat format, Initializer fill) {
         Path unfinished = file.resolveSibling(file.getFileName() + ".new");
         try {
             deleteWithCompanions(unfinished);
@@ -90,21 +90,21 @@ public final class Database implements AutoCloseable {
             Files.move(unfinished, file);
             syncFolderOf(file);
         } catch (IOException e) {
-            throw VolumeFailedException.making(file, e);
+            throw VolumeFailedException.ofCreateFailure(file, e);
         }
     }
 
     /** Opens a file for reading and writing. A missing, foreign or corrupt one is damaged; a newer one is {@link FormatTooNewException}. */
     public static Database open(Path file, FileFormat format) {
-        return opened(file, format, false);
+        return openChecked(file, format, false);
     }
 
     /** Opens a file for reading. */
     public static Database openToRead(Path file, FileFormat format) {
-        return opened(file, format, true);
+        return openChecked(file, format, true);
     }
 
-    private static Database opened(Path file, FileFormat format, boolean readOnly) {
+    private static Database openChecked(Path file, FileFormat format, boolean readOnly) {
         if (!Files.isRegularFile(file)) {
             throw new DamagedFileException(format.kind() + " " + file + " is missing");
         }
@@ -139,7 +139,7 @@ public final class Database implements AutoCloseable {
         config.setOpenMode(SQLiteOpenMode.NOMUTEX);
         config.setSynchronous(SQLiteConfig.SynchronousMode.NORMAL);
         config.setCacheSize(-CACHE_KIB);
-        config.setBusyTimeout(BUSY_MILLIS);
+        config.setBusyTimeout(BUSY_TIMEOUT_MILLIS);
         // Generated keys are unused, and the driver would query them after every INSERT.
         config.setGetGeneratedKeys(false);
         config.setPragma(SQLiteConfig.Pragma.WAL_AUTOCHECKPOINT, Integer.toString(AUTOCHECKPOINT_PAGES));
@@ -153,13 +153,13 @@ public final class Database implements AutoCloseable {
                 database.execute("PRAGMA auto_vacuum=INCREMENTAL");
                 database.execute("PRAGMA journal_mode=WAL");
             }
-            database.execute("PRAGMA journal_size_limit=" + WAL_KEPT_BYTES);
+            database.execute("PRAGMA journal_size_limit=" + WAL_SIZE_LIMIT_BYTES);
             if (readOnly) {
                 database.execute("PRAGMA query_only=1");
             }
             return database;
         } catch (SQLException e) {
-            throw SqliteErrors.sorted(file, e);
+            throw SqliteErrors.translate(file, e);
         }
     }
 
@@ -196,7 +196,7 @@ public final class Database implements AutoCloseable {
         } catch (VolumeExhaustedException _) {
             // The WAL is as good as the file, and goes when the file closes.
         } finally {
-            execute("PRAGMA busy_timeout=" + BUSY_MILLIS);
+            execute("PRAGMA busy_timeout=" + BUSY_TIMEOUT_MILLIS);
         }
     }
 
@@ -210,7 +210,7 @@ public final class Database implements AutoCloseable {
                 }
             });
         } catch (SQLException e) {
-            throw SqliteErrors.sorted(file, e);
+            throw SqliteErrors.translate(file, e);
         }
     }
 
@@ -225,7 +225,7 @@ public final class Database implements AutoCloseable {
             // Unlike execute, which stops at the first row: incremental_vacuum gives one for each page.
             statement.executeUpdate(sql);
         } catch (SQLException e) {
-            throw SqliteErrors.sorted(file, e);
+            throw SqliteErrors.translate(file, e);
         }
     }
 
@@ -265,7 +265,7 @@ public final class Database implements AutoCloseable {
             try (PreparedStatement _ = prepared.remove(sql)) {
                 batchStatements.remove(sql);
             } catch (SQLException e) {
-                throw SqliteErrors.sorted(file, e);
+                throw SqliteErrors.translate(file, e);
             }
         }
     }
@@ -295,19 +295,19 @@ public final class Database implements AutoCloseable {
         try {
             return (int) driver.executeUpdate((CoreStatement) prepared(sql), values);
         } catch (SQLException e) {
-            throw failed(sql, e);
+            throw translateAndEvict(sql, e);
         }
     }
 
     /**
      * Translates an error and evicts its statement from the cache, because the driver closes it after a serious error.
      */
-    private RuntimeException failed(String sql, SQLException error) {
+    private RuntimeException translateAndEvict(String sql, SQLException error) {
         try (PreparedStatement _ = prepared.remove(sql)) {
-            return SqliteErrors.sorted(file, error);
+            return SqliteErrors.translate(file, error);
         } catch (SQLException e) {
             error.addSuppressed(e);
-            return SqliteErrors.sorted(file, error);
+            return SqliteErrors.translate(file, error);
         }
     }
 
@@ -331,7 +331,7 @@ public final class Database implements AutoCloseable {
 
     /**
      * Runs an INSERT or UPDATE whose last parameter is the checksum of all before it. They are the whole row in the order of
-     * its columns, also where the statement changes only some. {@link Row#require} checks them.
+     * its columns, also where the statement changes only some. {@link Row#verifyChecksum} checks them.
      */
     public int updateChecked(String sql, @Nullable Object... values) {
         return update(sql, withChecksum(values));
@@ -348,33 +348,33 @@ public final class Database implements AutoCloseable {
         }
         @Nullable
         Object[] summed = Arrays.copyOf(values, values.length + 1);
-        summed[values.length] = checksum.take();
+        summed[values.length] = checksum.finish();
         return summed;
     }
 
     /**
      * Verifies every row of all tables whose last column is a checksum.
      *
-     * @param others tables to skip, because their checksums omit a column
+     * @param skippedTables tables to skip, because their checksums omit a column
      */
-    public void requireRows(Set<String> others) {
+    public void verifyAllRows(Set<String> skippedTables) {
         for (String table : all("""
                 SELECT t.name FROM sqlite_schema t WHERE t.type='table'
                 AND (SELECT c.name FROM pragma_table_info(t.name) c ORDER BY c.cid DESC LIMIT 1)='crc'""",
                 row -> row.text(1))) {
-            if (!others.contains(table)) {
-                requireRowsOf(table);
+            if (!skippedTables.contains(table)) {
+                verifyTable(table);
             }
         }
     }
 
     /** Compares the checksum of every row of one table. */
-    public void requireRowsOf(String table) {
+    public void verifyTable(String table) {
         List<String> types = all("SELECT type FROM pragma_table_info(?) ORDER BY cid", row -> row.text(1), table);
         String sql = "SELECT * FROM " + table;
         try {
             query((CoreStatement) prepared(sql), row -> {
-                row.begin();
+                row.startChecksum();
                 for (int column = 1; column < types.size(); column++) {
                     Object _ = switch (types.get(column - 1)) {
                         case "INTEGER" -> row.numberOrNull(column);
@@ -382,18 +382,18 @@ public final class Database implements AutoCloseable {
                         default -> row.bytesOrNull(column);
                     };
                 }
-                row.require(table, types.size());
+                row.verifyChecksum(table, types.size());
                 return true;
             });
         } catch (SQLException e) {
-            throw failed(sql, e);
+            throw translateAndEvict(sql, e);
         }
     }
 
     /** Returns the checksum of a separately stored value, for the row that references it. */
     public int checksumOf(byte[] value) {
         checksum.add(value);
-        return checksum.take();
+        return checksum.finish();
     }
 
     public <T> Optional<T> one(String sql, Row.Reader<T> reader, @Nullable Object... values) {
@@ -433,7 +433,7 @@ public final class Database implements AutoCloseable {
     }
 
     /** Hands every row to the reader, and keeps none. */
-    public void each(String sql, Row.Reader<?> reader, @Nullable Object... values) {
+    public void forEachRow(String sql, Row.Reader<?> reader, @Nullable Object... values) {
         query(sql, row -> {
             Object _ = reader.read(row);
             return true;
@@ -441,12 +441,12 @@ public final class Database implements AutoCloseable {
     }
 
     /** Runs a dynamically built query without caching its statement, since the cache would grow without bound. */
-    public <T> List<T> allOnce(String sql, Row.Reader<T> reader, List<Object> values) {
+    public <T> List<T> allUncached(String sql, Row.Reader<T> reader, List<Object> values) {
         List<T> rows = new ArrayList<>();
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             query((CoreStatement) statement, row -> rows.add(reader.read(row)), values.toArray());
         } catch (SQLException e) {
-            throw SqliteErrors.sorted(file, e);
+            throw SqliteErrors.translate(file, e);
         }
         return rows;
     }
@@ -455,7 +455,7 @@ public final class Database implements AutoCloseable {
         try {
             query((CoreStatement) prepared(sql), reader, values);
         } catch (SQLException e) {
-            throw failed(sql, e);
+            throw translateAndEvict(sql, e);
         }
     }
 
@@ -503,7 +503,7 @@ public final class Database implements AutoCloseable {
             }
             connection.close();
         } catch (SQLException e) {
-            throw SqliteErrors.sorted(file, e);
+            throw SqliteErrors.translate(file, e);
         }
     }
 
@@ -540,7 +540,7 @@ public final class Database implements AutoCloseable {
 
     /** Writes the first rows of a new file, in the transaction that makes it. */
     @FunctionalInterface
-    public interface Fill {
+    public interface Initializer {
         void fill(Database made);
     }
 }

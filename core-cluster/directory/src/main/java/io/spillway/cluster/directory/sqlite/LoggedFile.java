@@ -23,36 +23,36 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoggedFile implements AutoCloseable {
     /** Each reader costs memory and three file descriptors, and is opened only when all others are busy. */
-    private static final int READERS = Hardware.here().scale(2, 16, 128);
+    private static final int MAX_READERS = Hardware.detect().poolSize(2, 16, 128);
     /** Once the WAL has this many pages, a flush also checkpoints it. */
     private static final long CHECKPOINT_PAGES = 1024;
     /** A file may keep 4 MiB of free pages for new rows. */
     private static final long KEPT_FREE_PAGES = 1024;
     /** Vacuuming this many 4 KiB pages blocks writers for about ten milliseconds. */
-    private static final int PAGES_GIVEN_BACK = 256;
-    private static final int SHRINKING_STEPS = 16;
-    private static final long NOTHING = Long.MAX_VALUE;
+    private static final int VACUUM_PAGES_PER_STEP = 256;
+    private static final int MAX_VACUUM_STEPS = 16;
+    private static final long NO_ENTRY = Long.MAX_VALUE;
 
     private final Path path;
     private final FileFormat format;
     private final Database writer;
     private final WriterTuning tuning = new WriterTuning();
     private final Prefetcher prefetcher;
-    private final ReentrantLock writing = new ReentrantLock();
+    private final ReentrantLock writeLock = new ReentrantLock();
     private final Deque<Database> idleReaders = new ArrayDeque<>();
-    private final Semaphore readers = new Semaphore(READERS);
+    private final Semaphore readers = new Semaphore(MAX_READERS);
     private final AtomicInteger users = new AtomicInteger();
 
-    private final ReentrantLock positions = new ReentrantLock();
+    private final ReentrantLock positionLock = new ReentrantLock();
     /** The first entry committed since the last flush began, and the first of those that a running flush covers. */
-    private long firstUnflushed = NOTHING;
-    private long flushing = NOTHING;
+    private long firstUnflushed = NO_ENTRY;
+    private long flushing = NO_ENTRY;
     /** The first commit after opening creates the WAL, whose directory entry must be synced once. */
     private boolean folderSynced;
     private volatile boolean shrinking;
 
     /** Steps of different long reads must not overlap, or the WAL would never be without a reader. */
-    private final ReentrantLock stepping = new ReentrantLock(true);
+    private final ReentrantLock stepLock = new ReentrantLock(true);
     /** A sync that failed once is not tried again: a second one may succeed although pages are lost. */
     private @Nullable VolumeFailedException failure;
 
@@ -76,11 +76,11 @@ public final class LoggedFile implements AutoCloseable {
 
     /** Runs statements on the one connection that writes. */
     public <T> T write(Function<Database, T> work) {
-        writing.lock();
+        writeLock.lock();
         try {
             return work.apply(writer);
         } finally {
-            writing.unlock();
+            writeLock.unlock();
         }
     }
 
@@ -89,7 +89,7 @@ public final class LoggedFile implements AutoCloseable {
      * work will need.
      */
     public <T> T write(Supplier<List<Consumer<Database>>> prefetch, Function<Database, T> work) {
-        return write(database -> tuning.isRaised()
+        return write(database -> tuning.isBoosted()
                 ? prefetcher.during(prefetch.get(), () -> work.apply(database))
                 : work.apply(database));
     }
@@ -99,15 +99,15 @@ public final class LoggedFile implements AutoCloseable {
         readers.acquireUninterruptibly();
         try {
             Database reader = idleReader();
-            boolean sound = false;
+            boolean reusable = false;
             try {
                 reader.update("BEGIN");
                 T result = work.apply(reader);
                 reader.update("COMMIT");
-                sound = true;
+                reusable = true;
                 return result;
             } finally {
-                giveBack(reader, sound);
+                returnReader(reader, reusable);
             }
         } finally {
             readers.release();
@@ -124,8 +124,8 @@ public final class LoggedFile implements AutoCloseable {
         return Database.openToRead(path, format);
     }
 
-    private void giveBack(Database reader, boolean sound) {
-        if (sound) {
+    private void returnReader(Database reader, boolean reusable) {
+        if (reusable) {
             synchronized (idleReaders) {
                 idleReaders.push(reader);
             }
@@ -135,23 +135,23 @@ public final class LoggedFile implements AutoCloseable {
     }
 
     /** Records that the log entry at this index has been committed to the file. Call it inside {@link #write}. */
-    public void committed(long index) {
-        positions.lock();
+    public void markCommitted(long index) {
+        positionLock.lock();
         try {
             firstUnflushed = Math.min(firstUnflushed, index);
         } finally {
-            positions.unlock();
+            positionLock.unlock();
         }
     }
 
     /** Returns the first log entry that is not yet synced, or empty if all are. */
     public OptionalLong firstUnflushed() {
-        positions.lock();
+        positionLock.lock();
         try {
             long first = Math.min(firstUnflushed, flushing);
-            return first == NOTHING ? OptionalLong.empty() : OptionalLong.of(first);
+            return first == NO_ENTRY ? OptionalLong.empty() : OptionalLong.of(first);
         } finally {
-            positions.unlock();
+            positionLock.unlock();
         }
     }
 
@@ -161,29 +161,29 @@ public final class LoggedFile implements AutoCloseable {
      * @throws VolumeFailedException if a sync fails; it is not tried again
      */
     public void flush() {
-        positions.lock();
+        positionLock.lock();
         try {
             flushing = Math.min(flushing, firstUnflushed);
-            firstUnflushed = NOTHING;
+            firstUnflushed = NO_ENTRY;
         } finally {
-            positions.unlock();
+            positionLock.unlock();
         }
-        syncLog();
-        positions.lock();
+        syncWal();
+        positionLock.lock();
         try {
-            flushing = NOTHING;
+            flushing = NO_ENTRY;
         } finally {
-            positions.unlock();
+            positionLock.unlock();
         }
         boolean due = write(database -> {
             database.closeBatchStatements();
             long pages = checkpoint(database, "NOOP");
             boolean busy = pages >= CHECKPOINT_PAGES;
             tuning.adjust(database, busy, pages);
-            if (!tuning.isRaised()) {
+            if (!tuning.isBoosted()) {
                 prefetcher.close();
             }
-            return busy && !stepping.isLocked();
+            return busy && !stepLock.isLocked();
         });
         if (due) {
             checkpoint();
@@ -195,9 +195,9 @@ public final class LoggedFile implements AutoCloseable {
      * It does nothing if the disk is full.
      */
     public void shrink() {
-        for (int step = 0; step < SHRINKING_STEPS; step++) {
+        for (int step = 0; step < MAX_VACUUM_STEPS; step++) {
             boolean wasShrinking = shrinking;
-            shrinking = write(database -> giveBackPages(database, wasShrinking));
+            shrinking = write(database -> vacuumStep(database, wasShrinking));
             if (!shrinking) {
                 if (wasShrinking) {
                     // Only a checkpoint shortens the file, and an idle file would wait long for one.
@@ -212,14 +212,14 @@ public final class LoggedFile implements AutoCloseable {
      * Vacuums some free pages, and returns whether any were released. Once begun, it continues until none is left. It
      * needs auto_vacuum.
      */
-    private static boolean giveBackPages(Database database, boolean begun) {
+    private static boolean vacuumStep(Database database, boolean begun) {
         long free = freePages(database);
         long all = database.one("PRAGMA page_count", row -> row.number(1)).orElse(0L);
         if (free <= (begun ? 0 : Math.max(KEPT_FREE_PAGES, all / 8))) {
             return false;
         }
         try {
-            database.execute("PRAGMA incremental_vacuum(" + PAGES_GIVEN_BACK + ")");
+            database.execute("PRAGMA incremental_vacuum(" + VACUUM_PAGES_PER_STEP + ")");
             return freePages(database) < free;
         } catch (VolumeExhaustedException _) {
             return false;
@@ -231,11 +231,11 @@ public final class LoggedFile implements AutoCloseable {
     }
 
     /** Returns whether the file has unsynced entries, pages to vacuum, or an enlarged cache to release. */
-    public boolean wantsFlush() {
-        return shrinking || tuning.isRaised() || firstUnflushed().isPresent();
+    public boolean needsFlush() {
+        return shrinking || tuning.isBoosted() || firstUnflushed().isPresent();
     }
 
-    private void syncLog() {
+    private void syncWal() {
         if (failure != null) {
             throw failure;
         }
@@ -288,7 +288,7 @@ public final class LoggedFile implements AutoCloseable {
      * @param atStart runs on the writer, in exactly the state that {@code work} then reads
      */
     public <S, T> T step(Database reader, Function<Database, S> atStart, Function<S, T> work) {
-        stepping.lock();
+        stepLock.lock();
         try {
             boolean due = write(database -> checkpoint(database, "NOOP")) >= CHECKPOINT_PAGES;
             if (due) {
@@ -307,7 +307,7 @@ public final class LoggedFile implements AutoCloseable {
             reader.update("COMMIT");
             return result;
         } finally {
-            stepping.unlock();
+            stepLock.unlock();
         }
     }
 
@@ -327,7 +327,7 @@ public final class LoggedFile implements AutoCloseable {
     }
 
     /** Pins the file, so that it is not closed while in use. */
-    public void use() {
+    public void retain() {
         users.incrementAndGet();
     }
 

@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
  */
 public final class OnlineCopy {
     /** A page of this many inline objects takes at most 16 MiB. */
-    private static final int PAGE = 1000;
+    private static final int PAGE_SIZE = 1000;
     /** The WAL and the list of changed rows grow for one step, some tens of milliseconds. */
-    private static final int PAGES_IN_A_STEP = 16;
+    private static final int PAGES_PER_STEP = 16;
     /** A file up to this size is copied in one step, without triggers. */
     private static final long SMALL_BYTES = 16 << 20;
     private static final AtomicLong COPIES = new AtomicLong();
@@ -83,7 +83,7 @@ public final class OnlineCopy {
             Database.deleteWithCompanions(copy);
             Files.createFile(copy);
         } catch (IOException e) {
-            throw VolumeFailedException.making(copy, e);
+            throw VolumeFailedException.ofCreateFailure(copy, e);
         }
         reader.execute("PRAGMA temp_store=MEMORY");
         reader.update("ATTACH ? AS copy", copy.toString());
@@ -122,7 +122,7 @@ public final class OnlineCopy {
             do {
                 complete = file.step(reader, this::takeChanges, changed -> {
                     refresh(changed);
-                    for (int page = 0; page < PAGES_IN_A_STEP && !remaining.isEmpty(); page++) {
+                    for (int page = 0; page < PAGES_PER_STEP && !remaining.isEmpty(); page++) {
                         copyPage(remaining.getFirst());
                     }
                     return remaining.isEmpty() && finish(content);
@@ -151,7 +151,7 @@ public final class OnlineCopy {
     }
 
     private List<Object[]> takeChanges(Database writer) {
-        List<Object[]> changed = writer.allOnce("SELECT * FROM " + changes, Row::key, List.of());
+        List<Object[]> changed = writer.allUncached("SELECT * FROM " + changes, Row::key, List.of());
         writer.execute("DELETE FROM " + changes);
         return changed;
     }
@@ -173,9 +173,9 @@ public final class OnlineCopy {
         String values = "(?" + ",?".repeat(table.ascending().size() - 1) + ")";
         String rest = (cursor.isEmpty() ? "true" : "(" + key + ")>" + values) + " ORDER BY " + key;
         Object[] after = cursor.orElse(new Object[0]);
-        reader.update(table.copyWhere(rest + " LIMIT " + PAGE + " ON CONFLICT DO NOTHING"), after);
+        reader.update(table.copyWhere(rest + " LIMIT " + PAGE_SIZE + " ON CONFLICT DO NOTHING"), after);
         cursor = reader.one(
-                "SELECT %s FROM main.%s WHERE %s LIMIT 1 OFFSET %s".formatted(key, table.name(), rest, PAGE - 1),
+                "SELECT %s FROM main.%s WHERE %s LIMIT 1 OFFSET %s".formatted(key, table.name(), rest, PAGE_SIZE - 1),
                 Row::key, after);
         cursor.ifPresentOrElse(
                 last -> reader.update(table.copyWhere("(" + key + ")=" + values + " ON CONFLICT DO NOTHING"), last),

@@ -24,23 +24,23 @@ public final class Row {
     }
 
     /**
-     * Starts the checksum that {@link #require} verifies. Columns must then be read in the order in which they were
+     * Starts the checksum that {@link #verifyChecksum} verifies. Columns must then be read in the order in which they were
      * written.
      */
-    public void begin() {
-        checksum.take();
+    public void startChecksum() {
+        checksum.finish();
         checked = true;
     }
 
-    /** Makes sure that the values read since {@link #begin} are those that {@link Database#updateChecked} wrote. */
-    public void require(String table, int checksumColumn) throws SQLException {
-        requireSum(table, driver.column_int(statement, checksumColumn - 1));
+    /** Makes sure that the values read since {@link #startChecksum} are those that {@link Database#updateChecked} wrote. */
+    public void verifyChecksum(String table, int checksumColumn) throws SQLException {
+        verifyExpectedChecksum(table, driver.column_int(statement, checksumColumn - 1));
     }
 
     /** Verifies the values read against a checksum from {@link Database#checksumOf} that is stored elsewhere. */
-    public void requireSum(String table, int expected) {
+    public void verifyExpectedChecksum(String table, int expected) {
         checked = false;
-        if (checksum.take() != expected) {
+        if (checksum.finish() != expected) {
             throw new DamagedRowException(file + " is damaged: a row of table " + table
                     + " has a checksum mismatch; the disk or another program has changed it");
         }

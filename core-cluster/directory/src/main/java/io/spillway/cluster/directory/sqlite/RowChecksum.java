@@ -11,21 +11,21 @@ import org.jspecify.annotations.Nullable;
  * checksums, so a flipped bit would silently change a key.
  */
 final class RowChecksum {
-    private static final int ABSENT = -1;
+    private static final int NULL_LENGTH = -1;
     /** Most rows fit in this buffer, and are checksummed in one call. */
-    private static final int GATHERED = 256;
+    private static final int BUFFER_BYTES = 256;
 
     private final CRC32C crc = new CRC32C();
-    private final ByteBuffer gathered = ByteBuffer.allocate(GATHERED);
+    private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
 
     void add(long value) {
-        room(Long.BYTES).putLong(value);
+        ensureCapacity(Long.BYTES).putLong(value);
     }
 
     void add(byte @Nullable [] value) {
-        room(Integer.BYTES).putInt(value == null ? ABSENT : value.length);
-        if (value != null && value.length <= GATHERED) {
-            room(value.length).put(value);
+        ensureCapacity(Integer.BYTES).putInt(value == null ? NULL_LENGTH : value.length);
+        if (value != null && value.length <= BUFFER_BYTES) {
+            ensureCapacity(value.length).put(value);
         } else if (value != null) {
             drain();
             crc.update(value);
@@ -36,20 +36,20 @@ final class RowChecksum {
         add(value == null ? null : value.getBytes(StandardCharsets.UTF_8));
     }
 
-    private ByteBuffer room(int bytes) {
-        if (gathered.remaining() < bytes) {
+    private ByteBuffer ensureCapacity(int bytes) {
+        if (buffer.remaining() < bytes) {
             drain();
         }
-        return gathered;
+        return buffer;
     }
 
     private void drain() {
-        crc.update(gathered.flip());
-        gathered.clear();
+        crc.update(buffer.flip());
+        buffer.clear();
     }
 
     /** The checksum of what was added since the last call; never 0, which can then stand for none. */
-    int take() {
+    int finish() {
         drain();
         int sum = (int) crc.getValue();
         crc.reset();

@@ -9,16 +9,16 @@ import org.sqlite.SQLiteException;
 /** Translates SQLite errors into exceptions that say whether the file, the volume or the statement is at fault. */
 final class SqliteErrors {
     /** SQLITE_IOERR_SHMSIZE means that there is no space for the WAL index. */
-    private static final int NO_ROOM_FOR_INDEX = 4874;
+    private static final int IOERR_SHMSIZE = 4874;
 
     /** Every statement is tested against an intact file, so a missing table or column means damage. */
     private static final Pattern MISSING_NAME = Pattern.compile("no such (column|table)|has no column named");
 
     private SqliteErrors() {}
 
-    static RuntimeException sorted(Path file, SQLException error) {
+    static RuntimeException translate(Path file, SQLException error) {
         int extended = error instanceof SQLiteException sqlite ? sqlite.getResultCode().code : 0;
-        if (extended == NO_ROOM_FOR_INDEX) {
+        if (extended == IOERR_SHMSIZE) {
             return exhausted(file, error);
         }
         // The primary result codes of https://sqlite.org/rescode.html.
@@ -28,7 +28,7 @@ final class SqliteErrors {
             // its content. 9: a scan was aborted to save the disk.
             case 7, 9, 13, 14 -> exhausted(file, error);
             case 10 -> new VolumeFailedException("the volume of " + file + " failed: " + error.getMessage(), error);
-            case 19 -> new RuleBrokenException(file + ": " + error.getMessage(), error);
+            case 19 -> new ConstraintViolationException(file + ": " + error.getMessage(), error);
             // Anything else is a statement that this program got wrong.
             default -> MISSING_NAME.matcher(String.valueOf(error.getMessage())).find()
                     ? new DamagedFileException(

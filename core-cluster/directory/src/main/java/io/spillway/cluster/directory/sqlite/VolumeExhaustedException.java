@@ -14,7 +14,7 @@ public final class VolumeExhaustedException extends VolumeFailedException {
     }
 
     /** Returns whether the cause is ENOSPC or EDQUOT, which Java reports only by message. */
-    public static boolean isNoRoom(@Nullable Throwable error) {
+    public static boolean isOutOfSpace(@Nullable Throwable error) {
         for (Throwable cause = error; cause != null; cause = cause.getCause()) {
             String text = String.valueOf(cause.getMessage());
             if (cause instanceof IOException

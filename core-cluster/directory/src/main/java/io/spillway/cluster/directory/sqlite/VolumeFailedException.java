@@ -12,9 +12,9 @@ public sealed class VolumeFailedException extends RuntimeException permits Volum
     }
 
     /** Wraps a failure to create a file. A full disk gives the retryable {@link VolumeExhaustedException}. */
-    public static VolumeFailedException making(Object file, IOException cause) {
+    public static VolumeFailedException ofCreateFailure(Object file, IOException cause) {
         String message = "cannot create " + file + ": " + cause.getMessage();
-        return VolumeExhaustedException.isNoRoom(cause)
+        return VolumeExhaustedException.isOutOfSpace(cause)
                 ? new VolumeExhaustedException(message, cause)
                 : new VolumeFailedException(message, cause);
     }

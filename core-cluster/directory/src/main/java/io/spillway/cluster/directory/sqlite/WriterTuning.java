@@ -15,13 +15,13 @@ final class WriterTuning {
     /** 128 MiB: what random writes produce between two flushes. */
     private static final int WAL_PAGES = 32_768;
     /** Limits the number of tuned files, which bounds the process's memory. */
-    private static final Semaphore SLOTS = new Semaphore(Hardware.here().scale(4, 32, 256));
+    private static final Semaphore SLOTS = new Semaphore(Hardware.detect().poolSize(4, 32, 256));
     /** An idle file keeps its slot for this many flushes. */
-    private static final int GRACE = 15;
+    private static final int GRACE_FLUSHES = 15;
 
     private volatile int flushesLeft;
 
-    boolean isRaised() {
+    boolean isBoosted() {
         return flushesLeft > 0;
     }
 
@@ -31,20 +31,20 @@ final class WriterTuning {
      * @param pages written since the last checkpoint. The WAL keeps room for twice as many, so a burst does not leave it long.
      */
     synchronized void adjust(Database writer, boolean busy, long pages) {
-        int kept = Math.clamp(2 * pages * 4096, Database.WAL_KEPT_BYTES, WAL_PAGES * 4096);
+        int kept = Math.clamp(2 * pages * 4096, Database.WAL_SIZE_LIMIT_BYTES, WAL_PAGES * 4096);
         int left = flushesLeft;
         if (left > 0) {
-            flushesLeft = busy ? GRACE : left - 1;
-            if (!isRaised()) {
+            flushesLeft = busy ? GRACE_FLUSHES : left - 1;
+            if (!isBoosted()) {
                 SLOTS.release();
-                set(writer, Database.CACHE_KIB, Database.AUTOCHECKPOINT_PAGES, Database.WAL_KEPT_BYTES);
+                set(writer, Database.CACHE_KIB, Database.AUTOCHECKPOINT_PAGES, Database.WAL_SIZE_LIMIT_BYTES);
                 writer.truncateWal();
             } else if (busy) {
                 set(writer, CACHE_KIB, WAL_PAGES, kept);
             }
         } else if (busy && writer.one("PRAGMA page_count", row -> row.number(1)).orElse(0L) >= LARGE_PAGES
                 && SLOTS.tryAcquire()) {
-            flushesLeft = GRACE;
+            flushesLeft = GRACE_FLUSHES;
             set(writer, CACHE_KIB, WAL_PAGES, kept);
         }
     }
@@ -56,7 +56,7 @@ final class WriterTuning {
     }
 
     synchronized void close() {
-        if (isRaised()) {
+        if (isBoosted()) {
             flushesLeft = 0;
             SLOTS.release();
         }

@@ -12,10 +12,10 @@ import io.spillway.cluster.api.change.ContainerRef;
 /** What a bucket adds to its group's load. */
 public record BucketLoad(ContainerRef bucket, int group, long objects) {
     /** The weight of an empty bucket, whose file is as large as the rows of about this many objects. */
-    public static final long EMPTY = 500;
+    public static final long EMPTY_BUCKET_WEIGHT = 500;
 
     public long weight() {
-        return EMPTY + objects;
+        return EMPTY_BUCKET_WEIGHT + objects;
     }
 
     /** The load of each of these groups. */

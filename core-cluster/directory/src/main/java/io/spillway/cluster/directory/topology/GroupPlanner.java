@@ -24,7 +24,7 @@ import io.spillway.cluster.directory.topology.GroupMap.Replica;
  */
 public final class GroupPlanner {
     public static final int GROUP_SIZE = 3;
-    private static final int LARGE_ROOT = 5;
+    private static final int LARGE_ROOT_SIZE = 5;
 
     private final GroupSurvey survey;
     private final Conditions conditions;
@@ -60,10 +60,10 @@ public final class GroupPlanner {
                 .collect(Collectors.toSet());
         this.eligible = map.nodes().stream()
                 .filter(node -> !node.storageOnly() && !conditions.leaving.contains(node.id())).toList();
-        map.groups().forEach(group -> count(group, 1));
+        map.groups().forEach(group -> adjustLoads(group, 1));
     }
 
-    private void count(Group group, int sign) {
+    private void adjustLoads(Group group, int sign) {
         if (group.id() != GroupMap.ROOT) {
             group.wanted().forEach(replica -> loads.merge(replica.node(), sign, Integer::sum));
         }
@@ -71,9 +71,9 @@ public final class GroupPlanner {
 
     private void plan(Group group) {
         if (group.id() < map.groups().size()) {
-            count(map.group(group.id()), -1);
+            adjustLoads(map.group(group.id()), -1);
         }
-        count(group, 1);
+        adjustLoads(group, 1);
         map = map.with(group);
     }
 
@@ -82,16 +82,16 @@ public final class GroupPlanner {
         for (Group group : map.groups()) {
             List<Replica> members = survey.leader(group).map(GroupSurvey.Status::members).orElse(List.of());
             if (!members.isEmpty()) {
-                boolean large = group.id() == GroupMap.ROOT && eligible.size() >= LARGE_ROOT
-                        && (members.size() >= LARGE_ROOT || !rootHoldsBuckets.getAsBoolean());
-                plan(step(new Group(group.id(), group.generation(), members, group.wanted()),
-                        large ? LARGE_ROOT : Math.clamp(eligible.size(), 1, GROUP_SIZE)));
-            } else if (group.members().isEmpty() && group.generation() == 0 && mustGo(group.wanted().getFirst())) {
-                found(group.id());
+                boolean large = group.id() == GroupMap.ROOT && eligible.size() >= LARGE_ROOT_SIZE
+                        && (members.size() >= LARGE_ROOT_SIZE || !rootHoldsBuckets.getAsBoolean());
+                plan(nextMembership(new Group(group.id(), group.generation(), members, group.wanted()),
+                        large ? LARGE_ROOT_SIZE : Math.clamp(eligible.size(), 1, GROUP_SIZE)));
+            } else if (group.members().isEmpty() && group.generation() == 0 && mustLeave(group.wanted().getFirst())) {
+                planNewGroup(group.id());
             }
         }
         for (int id = map.groups().size(); eligible.size() > GROUP_SIZE && id <= eligible.size(); id++) {
-            found(id);
+            planNewGroup(id);
         }
         if (map.groups().stream().noneMatch(Group::changing)) {
             map.groups().stream().flatMap(group -> improvement(group).stream()).findFirst()
@@ -100,50 +100,50 @@ public final class GroupPlanner {
         return map;
     }
 
-    private void found(int id) {
-        best(List.of()).ifPresent(node -> plan(new Group(id, 0, List.of(), List.of(Replica.on(node)))));
+    private void planNewGroup(int id) {
+        bestNode(List.of()).ifPresent(node -> plan(new Group(id, 0, List.of(), List.of(Replica.on(node)))));
     }
 
-    private Group step(Group group, int size) {
+    private Group nextMembership(Group group, int size) {
         List<Replica> members = group.members();
         if (group.changing()
-                && group.wanted().stream().noneMatch(replica -> !members.contains(replica) && mustGo(replica))
+                && group.wanted().stream().noneMatch(replica -> !members.contains(replica) && mustLeave(replica))
                 && members.stream().allMatch(member -> group.wanted().contains(member) || canSpare(members, member))) {
             return group;
         }
         String leader = survey.leader(group).map(GroupSurvey.Status::name).orElse("");
-        Replica worst = Collections.min(members, Comparator.comparing((Replica member) -> !mustGo(member))
-                .thenComparing(survey::runs).thenComparing(member -> member.name().equals(leader)));
+        Replica worst = Collections.min(members, Comparator.comparing((Replica member) -> !mustLeave(member))
+                .thenComparing(survey::isRunning).thenComparing(member -> member.name().equals(leader)));
         List<Replica> rest = without(members, worst);
         if (members.size() > size) {
             return group.wanting(canSpare(members, worst) ? rest : members);
         }
-        if (mustGo(worst) && members.size() >= GROUP_SIZE) {
+        if (mustLeave(worst) && members.size() >= GROUP_SIZE) {
             return group.wanting(
-                    best(rest).filter(_ -> canSpare(members, worst)).map(node -> plus(rest, node)).orElse(members));
+                    bestNode(rest).filter(_ -> canSpare(members, worst)).map(node -> plus(rest, node)).orElse(members));
         }
-        return group.wanting(best(members).filter(_ -> members.size() < size || mustGo(worst))
+        return group.wanting(bestNode(members).filter(_ -> members.size() < size || mustLeave(worst))
                 .map(node -> plus(members, node)).orElse(members));
     }
 
     /** A running member leaves only a group whose other members run. */
     private boolean canSpare(List<Replica> members, Replica member) {
-        return !survey.runs(member) || members.stream().allMatch(survey::runs);
+        return !survey.isRunning(member) || members.stream().allMatch(survey::isRunning);
     }
 
-    private boolean mustGo(Replica replica) {
+    private boolean mustLeave(Replica replica) {
         return lost.contains(replica.name()) || eligible.stream()
                 .noneMatch(node -> node.id().equals(replica.node()) && node.address().equals(replica.address()));
     }
 
     private Optional<Group> improvement(Group group) {
-        if (!group.members().stream().allMatch(survey::runs) || group.members().size() < GROUP_SIZE) {
+        if (!group.members().stream().allMatch(survey::isRunning) || group.members().size() < GROUP_SIZE) {
             return Optional.empty();
         }
         return group.members().stream().flatMap(member -> {
             List<Replica> rest = without(group.members(), member);
-            return best(rest).filter(node -> !suspect.contains(node.id())).filter(node -> {
-                long closer = nearness(node.id(), rest) - nearness(member.node(), rest);
+            return bestNode(rest).filter(node -> !suspect.contains(node.id())).filter(node -> {
+                long closer = sharedFailureDomains(node.id(), rest) - sharedFailureDomains(member.node(), rest);
                 return closer < 0
                         || closer == 0 && group.id() != GroupMap.ROOT && load(member.node()) - load(node.id()) > 1;
             }).map(node -> group.wanting(plus(rest, node))).stream();
@@ -151,17 +151,17 @@ public final class GroupPlanner {
     }
 
     /** The node for one more member: the farthest from the others, then the least loaded. */
-    private Optional<Node> best(List<Replica> others) {
+    private Optional<Node> bestNode(List<Replica> others) {
         return eligible.stream()
                 .filter(node -> survey.nodes().contains(node.id()) && !conditions.locked.contains(node.id())
                         && others.stream().noneMatch(other -> other.node().equals(node.id())))
                 .min(Comparator.comparing((Node node) -> suspect.contains(node.id()))
-                        .thenComparingLong(node -> nearness(node.id(), others))
+                        .thenComparingLong(node -> sharedFailureDomains(node.id(), others))
                         .thenComparingLong(node -> load(node.id())));
     }
 
     /** Counts the sites, rooms and racks that a node shares with these replicas. */
-    private long nearness(String node, List<Replica> others) {
+    private long sharedFailureDomains(String node, List<Replica> others) {
         String[] own = location(node);
         return others.stream().mapToInt(other -> Arrays.mismatch(own, location(other.node())))
                 .map(shared -> shared < 0 ? own.length : shared).sum();
@@ -199,11 +199,11 @@ public final class GroupPlanner {
         return map.groups().stream().anyMatch(Group::changing)
                 ? Optional.empty()
                 : led.entrySet().stream()
-                        .flatMap(leader -> relief(leader.getKey(), leader.getValue().size(), led).stream()).findFirst();
+                        .flatMap(leader -> findTransferChain(leader.getKey(), leader.getValue().size(), led).stream()).findFirst();
     }
 
     /** Finds the shortest chain of transfers from a busy node to one that leads two groups fewer, and returns its last link. */
-    private Optional<Transfer> relief(String busy, int count, Map<String, List<Group>> led) {
+    private Optional<Transfer> findTransferChain(String busy, int count, Map<String, List<Group>> led) {
         List<String> reached = new ArrayList<>(List.of(busy));
         for (int next = 0; next < reached.size(); next++) {
             for (Group group : led.getOrDefault(reached.get(next), List.of())) {

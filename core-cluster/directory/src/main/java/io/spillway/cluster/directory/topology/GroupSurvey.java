@@ -27,7 +27,7 @@ public record GroupSurvey(Set<String> nodes, Map<String, Status> replicas, Set<S
         return Optional.ofNullable(replicas.get(replica.name()));
     }
 
-    public boolean runs(Replica replica) {
+    public boolean isRunning(Replica replica) {
         return replicas.containsKey(replica.name());
     }
 
@@ -38,18 +38,18 @@ public record GroupSurvey(Set<String> nodes, Map<String, Status> replicas, Set<S
 
     /** How many more members the group can lose; negative without a quorum. */
     public int tolerance(Group group) {
-        return (int) group.members().stream().filter(this::runs).count() - group.members().size() / 2 - 1;
+        return (int) group.members().stream().filter(this::isRunning).count() - group.members().size() / 2 - 1;
     }
 
     /** The entries that a node lacks in all its groups; a replica that is still opening counts as one. */
-    public long behind(GroupMap map, String node) {
+    public long entriesBehind(GroupMap map, String node) {
         return map.groups().stream()
-                .flatMap(group -> group.on(node).map(own -> runs(own) ? behind(group, own) : 1).stream())
+                .flatMap(group -> group.on(node).map(own -> isRunning(own) ? entriesBehind(group, own) : 1).stream())
                 .mapToLong(Long::longValue).sum();
     }
 
     /** The entries that a running replica lacks. */
-    public long behind(Group group, Replica replica) {
+    public long entriesBehind(Group group, Replica replica) {
         return leader(group).flatMap(leader -> of(replica).map(own -> Math.max(0, leader.applied - own.applied)))
                 .orElse(0L);
     }

@@ -67,7 +67,7 @@ class BatchCommandsTest {
     void close() {
         bucket.file.logged().read(file -> {
             file.requireIntegrity();
-            file.requireRows(Set.of("container", "stream"));
+            file.verifyAllRows(Set.of("container", "stream"));
             return true;
         });
         bucket.close();
@@ -300,8 +300,8 @@ class BatchCommandsTest {
         bucket.file.copyTo(copy, Long.MAX_VALUE,
                 inlineBytesSurvive ? new InlineObjects.All() : new InlineObjects.None());
 
-        ContainerRefit.refit(copy, BatchedBucket.remote("backup"), NOW, ContainerRefit.Fate.STAYS,
-                new ContainerRefit.Manner(NOW, Writes.GRACES, new VolumesAtHand(Set.of())));
+        ContainerRestore.prepareForNewLog(copy, BatchedBucket.remote("backup"), NOW, ContainerRestore.Fate.STAYS,
+                new ContainerRestore.RestoreOptions(NOW, Writes.GRACES, new AvailableVolumes(Set.of())));
 
         try (ContainerFile restored = ContainerFile.open(copy, REF)) {
             assertThat(locations(restored, objects)).isEqualTo(IntStream.range(0, 100)
@@ -309,9 +309,9 @@ class BatchCommandsTest {
                             ? objects.get(i).metachunks().getFirst().location()
                             : remote.get(i))
                     .toList());
-            PackTable.Stored pack = restored.logged().read(file -> PackTable.get(file, 1));
+            PackTable.PackRow pack = restored.logged().read(file -> PackTable.get(file, 1));
             assertThat(pack.versions()).isEqualTo(inlineBytesSurvive ? 50 : 100);
-            long notes = restored.logged().read(file -> GarbageTable.all(file, 0, 500)).stream()
+            long notes = restored.logged().read(file -> GarbageTable.listAfter(file, 0, 500)).stream()
                     .filter(GarbageNote.RemoteBytes.class::isInstance).count();
             assertThat(pack.notes()).isEqualTo(notes).isEqualTo(inlineBytesSurvive ? 3 : 0);
         }

@@ -69,7 +69,7 @@ final class BatchedBucket implements AutoCloseable {
     }
 
     Outcome apply(ContainerCommand command) {
-        var operation = new Operation(new OperationId("%032x".formatted(++index)), time, command).at(level);
+        var operation = new Operation(new OperationId("%032x".formatted(++index)), time, command).withLevel(level);
         return CommandCodec.decodeOutcome(file.apply(new LogPosition(1, index),
                 List.of(CommandCodec.decodeOperation(CommandCodec.encode(operation)))).outcomes().getFirst());
     }
@@ -139,7 +139,7 @@ final class BatchedBucket implements AutoCloseable {
 
     List<GarbageNote> dueGarbage() {
         return file.logged().read(
-                database -> GarbageTable.due(database, NOW.toEpochMilli(), NOW.toEpochMilli(), Optional.empty(), 500));
+                database -> GarbageTable.listDue(database, NOW.toEpochMilli(), NOW.toEpochMilli(), Optional.empty(), 500));
     }
 
     Outcome collect() {

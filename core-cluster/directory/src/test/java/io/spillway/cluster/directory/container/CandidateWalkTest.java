@@ -93,7 +93,7 @@ class CandidateWalkTest {
                     null, null,
                     new VersionRow.Value("e", "single", new byte[32], 1, 1, false, 0, 0, VersionRow.Placement.LOCAL,
                             null, null, VersionLock.NONE, new Tags(Optional.ofNullable(facts.tags()).orElse(Map.of()))),
-                    VersionRow.Shelf.CURRENT)
+                    VersionRow.RowTable.CURRENT)
                     .insert(tx));
         });
         file = ContainerFile.open(path, REF);

@@ -38,7 +38,7 @@ class ContainerCopyTest {
             file.copyTo(copy, Long.MAX_VALUE, new InlineObjects.None());
         }
         assertThat(folder.resolve("copy.db-journal")).doesNotExist();
-        assertThat(ContainerRefit.check(copy, REF).name()).isEqualTo(new ContainerName("bucket"));
+        assertThat(ContainerRestore.verifyBackup(copy, REF).name()).isEqualTo(new ContainerName("bucket"));
     }
 
     private static void plantJournal(Path file) throws Exception {

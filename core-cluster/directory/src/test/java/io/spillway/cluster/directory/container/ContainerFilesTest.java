@@ -81,7 +81,7 @@ class ContainerFilesTest {
         try (var files = new ContainerFiles(folder, 8, InstantSource.system())) {
             ContainerFile file = files.use(create(files, 0), open -> open);
             Consumer<IntStream> put = keys -> file.apply(new LogPosition(1, index.incrementAndGet()),
-                    keys.mapToObj(key -> new Operation(new OperationId(HexId.inOrderOfTime(0, random)), Instant.EPOCH,
+                    keys.mapToObj(key -> new Operation(new OperationId(HexId.timeOrdered(0, random)), Instant.EPOCH,
                             writes.inline(FIRST, "key-" + key, 1 + random.nextInt(50)))).toList());
             put.accept(IntStream.range(0, 6000));
             var writer = CompletableFuture

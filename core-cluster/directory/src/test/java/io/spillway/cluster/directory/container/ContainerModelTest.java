@@ -146,7 +146,7 @@ class ContainerModelTest {
         log.subList(0, ENTRIES / 2).forEach(applyTo(file));
         file.apply(first.position, Stream.concat(first.operations.stream(), Stream.of(new Operation(
                 new OperationId("f".repeat(32)), Instant.EPOCH, new UpkeepCommand.StartJournal(REF))
-                .at(FormatLevel.V24))).toList());
+                .withLevel(FormatLevel.V24))).toList());
         file.copyTo(merged, Long.MAX_VALUE, new InlineObjects.None());
         for (int from = ENTRIES / 2; from < ENTRIES; from += ENTRIES / 4) {
             log.subList(from, Math.min(ENTRIES, from + ENTRIES / 4)).forEach(applyTo(file));
@@ -179,7 +179,7 @@ class ContainerModelTest {
         for (int i = 0; i < commands.size(); i++) {
             file.apply(new LogPosition(last.term(), last.index() + 1 + i), List.of(new Operation(
                     new OperationId("d".repeat(31) + i), Instant.ofEpochMilli(mark).plusSeconds(1 + i), commands.get(i))
-                    .at(FormatLevel.V25)));
+                    .withLevel(FormatLevel.V25)));
             assertThat(BackupIncrement.write(file, mark, next, Long.MAX_VALUE, new InlineObjects.None())).isFalse();
             if (i == 1) {
                 file.copyTo(merged, Long.MAX_VALUE, new InlineObjects.None());
@@ -200,7 +200,7 @@ class ContainerModelTest {
             file.apply(new LogPosition(last.term(), last.index() + i),
                     List.of(new Operation(new OperationId("e".repeat(31) + i),
                             Instant.ofEpochMilli(mark).plusSeconds(i), new UpkeepCommand.StartJournal(REF))
-                            .at(FormatLevel.V24)));
+                            .withLevel(FormatLevel.V24)));
             assertThat(BackupIncrement.isTracked(file)).as("stopped, then started again").isEqualTo(i == 2);
         }
         assertThat(

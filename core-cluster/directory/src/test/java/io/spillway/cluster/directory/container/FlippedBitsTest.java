@@ -35,7 +35,7 @@ import io.spillway.cluster.api.object.ObjectReader.ListRequest;
 import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
-import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableCopyException;
+import io.spillway.cluster.api.restore.DirectoryRebuild.UnusableBackupException;
 import io.spillway.cluster.directory.BlockCrcs;
 import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.Directory.OperationId;
@@ -174,11 +174,11 @@ class FlippedBitsTest {
     void aCopyWithAChangedRowReplacesNoBackupAndIsNotRestored() throws Exception {
         Path path = folder.resolve("changed.db");
         Files.write(path, sound);
-        assertThat(ContainerRefit.check(path, REF).open()).isTrue();
+        assertThat(ContainerRestore.verifyBackup(path, REF).open()).isTrue();
         try (Database file = Database.open(path, ContainerSchema.FORMAT)) {
             file.update("UPDATE version SET size=size+1 WHERE key=(SELECT max(key) FROM version)");
         }
-        assertThatThrownBy(() -> ContainerRefit.check(path, REF)).isInstanceOf(UnusableCopyException.class)
+        assertThatThrownBy(() -> ContainerRestore.verifyBackup(path, REF)).isInstanceOf(UnusableBackupException.class)
                 .hasMessageContaining("table version");
     }
 

@@ -60,8 +60,8 @@ class IntentCodecTest {
     }
 
     private static void assertReadsBack(Intent intent) {
-        assertThat(IntentCodec.generation(intent.generation().version(), IntentCodec.encode(intent.generation())))
+        assertThat(IntentCodec.decodeGeneration(intent.generation().version(), IntentCodec.encode(intent.generation())))
                 .isEqualTo(intent.generation());
-        assertThat(IntentCodec.course(IntentCodec.encode(Course.of(intent)))).isEqualTo(Course.of(intent));
+        assertThat(IntentCodec.decodeCourse(IntentCodec.encode(Course.of(intent)))).isEqualTo(Course.of(intent));
     }
 }

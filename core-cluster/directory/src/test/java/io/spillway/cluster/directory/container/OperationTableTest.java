@@ -106,7 +106,7 @@ class OperationTableTest {
             Header header = file.logged().read(Header::load);
             assertThat(header.objects).isEqualTo(3);
             assertThat(header.openIntents).isZero();
-            assertThat(file.logged().<List<Intent>>read(database -> IntentTable.open(database, null, 2))).isEmpty();
+            assertThat(file.logged().<List<Intent>>read(database -> IntentTable.listOpen(database, null, 2))).isEmpty();
         }
     }
 

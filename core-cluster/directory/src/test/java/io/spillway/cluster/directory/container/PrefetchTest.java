@@ -88,7 +88,7 @@ class PrefetchTest {
             IntStream.range(0, 20).forEach(_ -> overwriteAll(file));
             assertThat(file.logged().read(Header::load).objects).isEqualTo(KEYS);
 
-            while (file.logged().wantsFlush()) {
+            while (file.logged().needsFlush()) {
                 file.logged().flush();
             }
             assertThat(prefetches(file)).isFalse();

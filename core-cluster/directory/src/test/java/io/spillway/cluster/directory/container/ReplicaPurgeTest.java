@@ -28,7 +28,7 @@ class ReplicaPurgeTest {
             bucket.file.logged().write(file -> file.transaction(() -> {
                 Header header = Header.load(file);
                 long time = NOW.toEpochMilli();
-                for (VersionRow version : VersionTable.behind(file, new byte[0], new byte[0], 520)) {
+                for (VersionRow version : VersionTable.listAfter(file, new byte[0], new byte[0], 520)) {
                     time += HOUR;
                     HistoryBatches.setAside(new Transaction(file, header, time), version, 0);
                 }
@@ -39,15 +39,15 @@ class ReplicaPurgeTest {
                 assertThat(collect(tx)).isEqualTo(500);
                 assertThat(collect(tx)).isEqualTo(17);
                 assertThat(collect(tx)).isZero();
-                return assertThat(ExpiredTable.behind(file, new byte[0], 520)).hasSize(3);
+                return assertThat(ExpiredTable.listAfter(file, new byte[0], 520)).hasSize(3);
             }));
         }
     }
 
     private static int collect(Transaction tx) {
-        List<GarbageNote> due = GarbageTable.due(tx.file(), tx.now(), tx.now(), Optional.empty(), 1000).stream()
+        List<GarbageNote> due = GarbageTable.listDue(tx.file(), tx.now(), tx.now(), Optional.empty(), 1000).stream()
                 .filter(GarbageNote.ExpiredVersions.class::isInstance).toList();
-        due.forEach(note -> ExpiredTable.remove(tx, new TieringCommand.RemoveExpired(REF, note.id(), Writes.GRACES)));
+        due.forEach(note -> ExpiredTable.purgeBatch(tx, new TieringCommand.RemoveExpired(REF, note.id(), Writes.GRACES)));
         return due.size();
     }
 }

@@ -80,7 +80,7 @@ class VersionLockTest {
     /** Applies commands that came into the log together. */
     private List<Outcome> apply(Instant time, ContainerCommand... commands) {
         List<Operation> operations = Stream.of(commands)
-                .map(command -> new Operation(new OperationId(HexId.inOrderOfTime(time.toEpochMilli(), random)), time,
+                .map(command -> new Operation(new OperationId(HexId.timeOrdered(time.toEpochMilli(), random)), time,
                         command))
                 .toList();
         return file.apply(new LogPosition(1, ++entries), operations).outcomes().stream()
@@ -131,7 +131,7 @@ class VersionLockTest {
     }
 
     private static ExpireVersions expire(VersionId version, long place, Optional<Instant> touched) {
-        return new ExpireVersions(REF, new Expiry.ByRule("archive", 1, "old", 10, Optional.empty()), Expiry.KEPT,
+        return new ExpireVersions(REF, new Expiry.ByRule("archive", 1, "old", 10, Optional.empty()), Expiry.UNDELETE_PERIOD,
                 List.of(new Expiring(new Expiry.Due(KEY, version, place, touched), version)));
     }
 

@@ -102,7 +102,7 @@ class ChangeLogTest {
         OperationId operation = directory.newOperation();
         Origin alice = new Origin("SPWYALICE", Origin.Way.COPY, Optional.of(new Origin.Request("4711", "192.0.2.7")));
         for (int repeat = 0; repeat < 2; repeat++) {
-            assertThat(directory.propose(operation, alice, put, Directory.PATIENCE))
+            assertThat(directory.propose(operation, alice, put, Directory.PROPOSAL_TIMEOUT))
                     .isInstanceOf(Outcome.Written.class);
         }
         VersionId marker = ((Outcome.Marked) delete("k", Optional.empty())).publicId();
@@ -145,10 +145,10 @@ class ChangeLogTest {
         directory.changeLog().acknowledge(OTHER, bucket, 1);
         close();
         open();
-        assertThat(directory.changeLog().pending(OTHER, Optional.empty(), 10)).isEmpty();
-        assertThat(directory.changeLog().pending(SITE, Optional.empty(), 10)).containsExactly(bucket);
+        assertThat(directory.changeLog().containersWithChanges(OTHER, Optional.empty(), 10)).isEmpty();
+        assertThat(directory.changeLog().containersWithChanges(SITE, Optional.empty(), 10)).containsExactly(bucket);
         assertThat(read(SITE)).extracting(Change::position).containsExactly(1L, 2L);
-        directory.changeLog().leave(SITE, bucket);
+        directory.changeLog().unfollow(SITE, bucket);
         assertThat(directory.changeLog().read(SITE, bucket, 10)).isEqualTo(new Feed.Stranger<>());
         directory.changeLog().follow(SITE, bucket);
         assertThat(read(SITE)).as("it begins anew").isEmpty();
@@ -168,7 +168,7 @@ class ChangeLogTest {
         directory.boundChangeLogs(50);
 
         assertThat(directory.changeLog().read(SITE, bucket, 10)).isEqualTo(new Feed.Dropped<>(0));
-        assertThat(directory.changeLog().pending(SITE, Optional.empty(), 10)).as("it has to hear of it")
+        assertThat(directory.changeLog().containersWithChanges(SITE, Optional.empty(), 10)).as("it has to hear of it")
                 .containsExactly(bucket);
         assertThat(read(OTHER)).extracting(Change::position).containsExactly(51L);
         directory.changeLog().acknowledge(SITE, bucket, 51);
@@ -185,15 +185,15 @@ class ChangeLogTest {
         directory.changeLog().follow(SITE, bucket);
         put("k");
         delete("k", Optional.empty());
-        directory.garbage().settle(bucket, directory.garbage()
-                .due(bucket, Clock.systemUTC().instant().plus(Duration.ofDays(1)), Optional.empty(), 10).stream()
+        directory.garbage().removeNotes(bucket, directory.garbage()
+                .dueNotes(bucket, Clock.systemUTC().instant().plus(Duration.ofDays(1)), Optional.empty(), 10).stream()
                 .map(note -> note.id()).toList());
         assertThat(directory.deleteContainer(bucket)).isEqualTo(new Outcome.Done());
-        directory.driveOn();
+        directory.resumePendingContainers();
         assertThat(directory.findContainer(bucket)).isPresent();
         assertThat(read(SITE)).extracting(Change::kind).containsExactly(Change.Kind.PUT, Change.Kind.DELETE);
         directory.boundChangeLogs(1);
-        directory.driveOn();
+        directory.resumePendingContainers();
         assertThat(directory.findContainer(bucket)).isEmpty();
     }
 
@@ -203,7 +203,7 @@ class ChangeLogTest {
         SealedWebhook hook = new SealedWebhook("hook", Optional.empty(),
                 new SealedSecret(new byte[]{1}), false, Optional.empty());
         Origin alice = new Origin("alice", Origin.Way.DIRECT);
-        directory.propose(directory.newOperation(), alice, new PutWebhook(hook), Directory.PATIENCE);
+        directory.propose(directory.newOperation(), alice, new PutWebhook(hook), Directory.PROPOSAL_TIMEOUT);
         ContainerRef made = ((Outcome.Created) directory.createContainer(new AccountName("default"),
                 new ContainerName("other"), Optional.empty())).container().ref();
         assertThat(directory.deleteContainer(made)).isEqualTo(new Outcome.Done());
@@ -233,7 +233,7 @@ class ChangeLogTest {
         replica.catchUp(Long.MAX_VALUE);
 
         Map<SlotName, VersionId> held = new HashMap<>();
-        Page all = directory.changeLog().page(bucket, Optional.empty(), 1_000_000);
+        Page all = directory.changeLog().listVersions(bucket, Optional.empty(), 1_000_000);
         all.slots().forEach(slot -> held.put(SlotName.of(slot.slot()), slot.slot().version()));
         assertThat(all.position()).as("it was written to").isGreaterThan(100);
         assertThat(replica.slots).isEqualTo(held);
@@ -266,7 +266,7 @@ class ChangeLogTest {
                         <LifecycleConfiguration><Rule><ID>old</ID><Filter/><Status>Enabled</Status>
                         <Expiration><Days>3</Days></Expiration></Rule></LifecycleConfiguration>""", SmallObjects.STAY)),
                 List.of(), Optional.empty(), Optional.empty(), Optional.empty());
-        directory.stream().take(follows, new Section(List.of(), 0, 1, Instant.now(), Optional.empty(),
+        directory.stream().applySection(follows, new Section(List.of(), 0, 1, Instant.now(), Optional.empty(),
                 Optional.of(settings), List.of(), Optional.empty(), Optional.empty(), Optional.empty()), List.of());
 
         assertThat(directory.deadlines(follows).orElseThrow().expiration("k", 1, Map.of(), Instant.now())).isPresent();
@@ -282,7 +282,7 @@ class ChangeLogTest {
             directory.changeLog().follow(SITE, bucket);
             Optional<Mark> after = Optional.empty();
             do {
-                Page page = directory.changeLog().page(bucket, after, 7);
+                Page page = directory.changeLog().listVersions(bucket, after, 7);
                 meanwhile.run();
                 catchUp(page.position());
                 for (Held held : page.slots()) {

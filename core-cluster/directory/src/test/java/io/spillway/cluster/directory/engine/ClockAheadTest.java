@@ -17,9 +17,9 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.transition.Candidates.Candidate;
-import io.spillway.cluster.api.transition.Candidates.Changed;
+import io.spillway.cluster.api.transition.Candidates.IncrementalScan;
 import io.spillway.cluster.api.transition.Candidates.Review;
-import io.spillway.cluster.api.transition.Candidates.Walk;
+import io.spillway.cluster.api.transition.Candidates.VersionCursor;
 import io.spillway.cluster.api.transition.Expiry;
 import io.spillway.cluster.api.transition.Expiry.ByRule;
 import io.spillway.cluster.api.transition.Expiry.Due;
@@ -67,14 +67,14 @@ class ClockAheadTest {
         try (DirectoryEngine directory = open()) {
             pass(Duration.ofSeconds(14));
             directory.propose(writes.put(ref, "other", 1));
-            assertThat(directory.garbage().due(ref, now, Optional.empty(), 10)).isEmpty();
+            assertThat(directory.garbage().dueNotes(ref, now, Optional.empty(), 10)).isEmpty();
         }
         now = now.minus(Duration.ofDays(10));
         try (DirectoryEngine directory = open()) {
             pass(Duration.ofDays(7).minusMinutes(1));
-            assertThat(directory.garbage().due(ref, now, Optional.empty(), 10)).isEmpty();
+            assertThat(directory.garbage().dueNotes(ref, now, Optional.empty(), 10)).isEmpty();
             pass(Duration.ofMinutes(1));
-            assertThat(directory.garbage().due(ref, now, Optional.empty(), 10)).hasSize(1);
+            assertThat(directory.garbage().dueNotes(ref, now, Optional.empty(), 10)).hasSize(1);
         }
     }
 
@@ -108,7 +108,7 @@ class ClockAheadTest {
         try (DirectoryEngine directory = open()) {
             directory.propose(writes.put(ref, "k", 1));
             directory.propose(writes.put(ref, "k", 1));
-            assertThat(directory.garbage().due(ref, now, Optional.empty(), 10)).isNotEmpty();
+            assertThat(directory.garbage().dueNotes(ref, now, Optional.empty(), 10)).isNotEmpty();
             assertThat(directory.garbage().containersWithGarbage(now, Optional.empty(), 10)).containsExactly(ref);
         }
     }
@@ -133,7 +133,7 @@ class ClockAheadTest {
             Instant right = now.plusSeconds(60);
             now = Instant.parse("2006-01-01T00:00:00Z");
             try (DirectoryEngine directory = open()) {
-                assertThat(directory.wrongClock()).hasValueSatisfying(
+                assertThat(directory.clockSkewWarning()).hasValueSatisfying(
                         wrong -> assertThat(wrong.message()).startsWith("the clock shows 2006-01-01T00:00:00Z"));
                 pass(Duration.ofSeconds(30));
                 assertThat(write(directory, ref, "early" + start)).as("it must not be old at once")
@@ -142,7 +142,7 @@ class ClockAheadTest {
                 pass(Duration.ofSeconds(30));
                 assertThat(write(directory, ref, "k" + start)).isEqualTo(now);
                 assertThat(directory.time()).isEqualTo(now);
-                assertThat(directory.wrongClock()).isEmpty();
+                assertThat(directory.clockSkewWarning()).isEmpty();
             }
         }
     }
@@ -167,13 +167,13 @@ class ClockAheadTest {
             now = now.plus(Duration.ofDays(3650));
             write(directory, ref, "ahead");
             now = now.minus(Duration.ofDays(3650));
-            Review review = new Review("p", 1, now, directory.candidates().standing(ref).time(), now);
+            Review review = new Review("p", 1, now, directory.candidates().scanState(ref).time(), now);
             pass(Duration.ofDays(1));
             assertThat(write(directory, ref, "k")).isEqualTo(now);
-            assertThat(directory.wrongClock()).hasValueSatisfying(
+            assertThat(directory.clockSkewWarning()).hasValueSatisfying(
                     wrong -> assertThat(wrong.message()).startsWith("the clock was ahead once"));
-            Walk changed = directory.candidates().changed(ref,
-                    new Changed(new Predicate.Constant(true), List.of(), review, now));
+            VersionCursor changed = directory.candidates().scanChanged(ref,
+                    new IncrementalScan(new Predicate.Constant(true), List.of(), review, now));
             List<Candidate> found = new ArrayList<>();
             for (var page = changed.next(10); page.isPresent(); page = changed.next(10)) {
                 found.addAll(page.get());
@@ -197,12 +197,12 @@ class ClockAheadTest {
             now = now.minus(Duration.ofDays(700));
             ByRule rule = new ByRule("old", 1, "all", 10, Optional.empty());
             assertThat(directory.expiry().expire(ref, rule, due)).isEqualTo(new Result(10, 20));
-            assertThat(directory.expiry().expired(ref, "", Optional.empty(), 1).getFirst()).satisfies(gone -> {
+            assertThat(directory.expiry().listExpired(ref, "", Optional.empty(), 1).getFirst()).satisfies(gone -> {
                 assertThat(gone.at()).isEqualTo(now);
-                assertThat(gone.until()).isEqualTo(now.plus(Expiry.KEPT));
+                assertThat(gone.until()).isEqualTo(now.plus(Expiry.UNDELETE_PERIOD));
             });
 
-            assertThat(directory.expiry().allow(ref, Duration.ofDays(1))).hasSize(1);
+            assertThat(directory.expiry().releaseBrake(ref, Duration.ofDays(1))).hasSize(1);
 
             pass(Duration.ofHours(23));
             assertThat(directory.expiry().expire(ref, rule, due.subList(10, 20))).isEqualTo(new Result(10, 0));

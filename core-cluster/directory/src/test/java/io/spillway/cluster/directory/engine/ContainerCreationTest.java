@@ -127,16 +127,16 @@ class ContainerCreationTest {
         directory.propose(new BeginWrite(ref, write, new ObjectKey("long")));
         directory.propose(new StageMetachunks(ref, write, List.of(writes.metachunk(0, 0, 5))));
         assertThat(directory.deleteContainer(ref)).isInstanceOf(Outcome.Done.class);
-        directory.driveOn();
+        directory.resumePendingContainers();
         assertThat(directory.propose(new StageMetachunks(ref, write, List.of(writes.metachunk(1, 5, 5)))))
                 .isInstanceOf(Outcome.Refused.class);
         assertThat(directory.propose(new AbandonWrite(ref, write)))
                 .as("what the writer does then").isEqualTo(new Outcome.Done());
-        List<GarbageNote> notes = directory.garbage().due(ref, Instant.now(), Optional.empty(), 10);
+        List<GarbageNote> notes = directory.garbage().dueNotes(ref, Instant.now(), Optional.empty(), 10);
         assertThat(notes).singleElement().isInstanceOf(GarbageNote.LocalChunks.class);
         assertThat(directory.findContainer(ref)).isPresent();
-        directory.garbage().settle(ref, List.of(notes.getFirst().id()));
-        directory.driveOn();
+        directory.garbage().removeNotes(ref, List.of(notes.getFirst().id()));
+        directory.resumePendingContainers();
         assertThat(directory.findContainer(ref)).as("drained").isEmpty();
     }
 
@@ -146,10 +146,10 @@ class ContainerCreationTest {
     void aBucketThatWasDroppedHereCanBeAdoptedAgain(boolean fileIsGone) throws Exception {
         ContainerRef ref = create(BUCKET);
         ContainerEntry entry = directory.findContainer(ref).orElseThrow();
-        DirectoryGroup group = directory.router().only().orElseThrow();
+        DirectoryGroup group = directory.router().soleGroup().orElseThrow();
         Path file = group.files().containers().pathOf(ref);
         directory.deleteContainer(ref).applied();
-        directory.driveOn();
+        directory.resumePendingContainers();
         assertThat(directory.findContainer(ref)).as("drained").isEmpty();
         if (fileIsGone) {
             group.flush();
@@ -173,11 +173,11 @@ class ContainerCreationTest {
     @Test
     void aDroppedFileThatIsBeingReadIsRemovedByALaterFlush() throws Exception {
         ContainerRef ref = create(BUCKET);
-        DirectoryGroup group = directory.router().only().orElseThrow();
-        var file = group.buckets().use(ref, open -> open.logged());
-        file.use();
+        DirectoryGroup group = directory.router().soleGroup().orElseThrow();
+        var file = group.buckets().withFile(ref, open -> open.logged());
+        file.retain();
         directory.deleteContainer(ref).applied();
-        directory.driveOn();
+        directory.resumePendingContainers();
         group.flush();
         assertThat(file.path()).exists();
 
@@ -204,12 +204,12 @@ class ContainerCreationTest {
                     WriteCondition.ALWAYS, Writes.MARKER, Writes.GRACES)))
                     .isNotEqualTo(new Outcome.Deleted(Optional.empty(), false));
         }
-        List<GarbageNote> notes = directory.garbage().due(ref, Instant.now().plus(Duration.ofDays(1)), Optional.empty(),
+        List<GarbageNote> notes = directory.garbage().dueNotes(ref, Instant.now().plus(Duration.ofDays(1)), Optional.empty(),
                 10);
         assertThat(notes).hasSize(1);
-        directory.garbage().settle(ref, List.of(notes.getFirst().id()));
+        directory.garbage().removeNotes(ref, List.of(notes.getFirst().id()));
         assertThat(directory.deleteContainer(ref)).isEqualTo(new Outcome.Done());
-        directory.driveOn();
+        directory.resumePendingContainers();
         assertThat(directory.findContainer(ref)).as("drained").isEmpty();
     }
 
@@ -235,7 +235,7 @@ class ContainerCreationTest {
             }
             directory.deleteContainer(ref);
         }
-        new ContainerCreation(directory.router(), directory.groups(), 2).driveOn();
+        new ContainerCreation(directory.router(), directory.groups(), 2).resumePending();
         assertThat(drained).allSatisfy(ref -> assertThat(directory.findContainer(ref)).isEmpty());
     }
 
@@ -318,7 +318,7 @@ class ContainerCreationTest {
         assertThat(second).isNotEqualTo(first);
         assertThat(directory.propose(writes.put(first, "k", 1)))
                 .isEqualTo(new Outcome.Refused(new Refusal.NoSuchContainer()));
-        directory.driveOn();
+        directory.resumePendingContainers();
         assertThat(directory.findContainer(first)).as("two garbage notes are left").map(ContainerEntry::state)
                 .contains(ContainerEntry.State.DRAINING);
         assertThat(directory.current(second, new ObjectKey("k"))).isEmpty();
@@ -330,7 +330,7 @@ class ContainerCreationTest {
         Path file = directory.group().files().containers().pathOf(ref);
         assertThat(directory.deleteContainer(ref)).isEqualTo(new Outcome.Done());
         assertThat(file).exists();
-        directory.driveOn();
+        directory.resumePendingContainers();
         directory.flush();
         directory.flush();
         assertThat(directory.findContainer(ref)).isEmpty();
@@ -348,7 +348,7 @@ class ContainerCreationTest {
         AccountName account = directory.findContainer(new ContainerName("bucket-0")).orElseThrow().account();
         for (int counted : List.of(2, 2, 2, 1, 0)) {
             assertThat(directory.countUsage(2)).isEqualTo(counted);
-            assertThat(directory.holdings(account)).containsEntry(Limit.OBJECTS, 7L).containsEntry(Limit.BYTES, 35L);
+            assertThat(directory.usageByLimit(account)).containsEntry(Limit.OBJECTS, 7L).containsEntry(Limit.BYTES, 35L);
         }
     }
 }

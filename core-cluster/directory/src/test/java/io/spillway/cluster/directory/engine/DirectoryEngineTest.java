@@ -137,11 +137,11 @@ class DirectoryEngineTest {
         ContainerRef ref = create(BUCKET);
         OperationId id = directory.newOperation();
         CommitObject put = writes.put(ref, "k", 1, WriteCondition.IF_ABSENT);
-        Outcome first = directory.propose(id, put, Directory.PATIENCE);
+        Outcome first = directory.propose(id, put, Directory.PROPOSAL_TIMEOUT);
         assertThat(first).isInstanceOf(Outcome.Written.class);
-        assertThat(directory.propose(id, put, Directory.PATIENCE)).isEqualTo(first);
+        assertThat(directory.propose(id, put, Directory.PROPOSAL_TIMEOUT)).isEqualTo(first);
         reopen();
-        assertThat(directory.propose(id, put, Directory.PATIENCE)).isEqualTo(first);
+        assertThat(directory.propose(id, put, Directory.PROPOSAL_TIMEOUT)).isEqualTo(first);
         assertThat(directory.propose(put)).as("under another id").isInstanceOf(Outcome.Refused.class);
     }
 
@@ -203,7 +203,7 @@ class DirectoryEngineTest {
                         .contains("no answer in time"));
         asked.countDown();
         assertThat(busy.get()).isTrue();
-        assertThat(directory.propose(id, put, Directory.PATIENCE)).as("the same operation, with patience")
+        assertThat(directory.propose(id, put, Directory.PROPOSAL_TIMEOUT)).as("the same operation, with patience")
                 .isInstanceOf(Outcome.Written.class);
         assertThat(current(ref, "k")).map(ObjectVersion::version).contains(put.version());
     }

@@ -61,7 +61,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
             assertThat(both.copy().version()).contains("v1");
         });
         assertThat(transitions.containersWithOpenIntents(Optional.empty(), 10)).containsExactly(container);
-        directory.backups().record(container, remote(), 2, Optional.empty());
+        directory.backups().recordBackup(container, remote(), 2, Optional.empty());
         advanced(committed, ((Committed) committed.state()).release(EVIDENCE));
         assertThat(location()).isInstanceOf(Location.Remote.class);
         assertThat(directory.current(container, KEY)).map(ObjectVersion::storageClass).contains("GLACIER");
@@ -84,7 +84,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
         tag("verified");
         Intent committed = advanced(verified, ((Verified) verified.state()).commit(FAR));
         tag("committed");
-        directory.backups().record(container, remote(), 1_000, Optional.empty());
+        directory.backups().recordBackup(container, remote(), 1_000, Optional.empty());
         advanced(committed, ((Committed) committed.state()).release(EVIDENCE));
         assertThat(location()).isInstanceOf(Location.Remote.class);
         tag("remote");
@@ -106,7 +106,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
     @Test
     void thePackWithTheMostObjectsIsCommittedAndReleasedAtOnceAlsoInTheSmallProfile() throws Exception {
         try (var clients = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (int i = 1; i < SharedPack.MOST; i++) {
+            for (int i = 1; i < SharedPack.MAX_INTENTS; i++) {
                 CommitObject small = writes.put(container, "small/" + i, 100);
                 clients.submit(() -> directory.propose(small));
             }
@@ -118,19 +118,19 @@ class DirectoryTransitionsTest extends TransitionScenario {
             after = Optional.of(page.getLast().generation().key());
         }
         List<Intent> intents = transitions.plan(container, CAUSE, TIER, versions);
-        assertThat(intents).hasSize(SharedPack.MOST);
-        long expected = transitions.expect(container, "cold", "f1", attempt(1, 1), FAR);
-        List<PackEntry> places = IntStream.range(0, SharedPack.MOST)
+        assertThat(intents).hasSize(SharedPack.MAX_INTENTS);
+        long expected = transitions.reservePackKey(container, "cold", "f1", attempt(1, 1), FAR);
+        List<PackEntry> places = IntStream.range(0, SharedPack.MAX_INTENTS)
                 .mapToObj(i -> new PackEntry(Integer.MAX_VALUE + 100L * i, 100)).toList();
-        assertThat(transitions.commit(new SharedPack(expected, remote(), EVIDENCE, FAR, SharedPack.MOST,
+        assertThat(transitions.commit(new SharedPack(expected, remote(), EVIDENCE, FAR, SharedPack.MAX_INTENTS,
                 PackEntry.bytes(places), FAR, intents,
-                places))).hasSize(SharedPack.MOST);
-        directory.backups().record(container, remote(), 1_000_000, Optional.empty());
+                places))).hasSize(SharedPack.MAX_INTENTS);
+        directory.backups().recordBackup(container, remote(), 1_000_000, Optional.empty());
         List<Intent> committed = new ArrayList<>();
         for (Intent intent : intents) {
             committed.add(transitions.find(container, intent.id()).orElseThrow());
         }
-        assertThat(transitions.release(committed, EVIDENCE)).hasSize(SharedPack.MOST);
+        assertThat(transitions.release(committed, EVIDENCE)).hasSize(SharedPack.MAX_INTENTS);
     }
 
     private List<Candidate> page(Optional<ObjectKey> after) throws Exception {
@@ -142,14 +142,14 @@ class DirectoryTransitionsTest extends TransitionScenario {
         Intent committed = committed();
         TransitionState release = ((Committed) committed.state()).release(EVIDENCE);
         assertThat(transitions.advance(committed, release)).isEqualTo(new Advance.NotBackedUp());
-        directory.backups().record(container, remote(), 1, Optional.empty());
+        directory.backups().recordBackup(container, remote(), 1, Optional.empty());
         assertThat(transitions.advance(committed, release)).as("a backup from before the commit")
                 .isEqualTo(new Advance.NotBackedUp());
         Path copy = folder.resolve("copy.db");
         long sequence = directory.backups().copyTo(container, copy);
         assertThat(copy).exists();
         assertThat(sequence).isEqualTo(2);
-        directory.backups().record(container, remote(), sequence, Optional.empty());
+        directory.backups().recordBackup(container, remote(), sequence, Optional.empty());
         advanced(committed, release);
     }
 
@@ -215,7 +215,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
     @Test
     void aRecallMakesTheFetchedChunksTheVersionsAndNotesTheRemoteObject() throws Exception {
         released();
-        directory.garbage().settle(container, garbage().stream().map(GarbageNote::id).toList());
+        directory.garbage().removeNotes(container, garbage().stream().map(GarbageNote::id).toList());
         assertThat(directory.write(container, put.write())).as("its last chunk file is gone")
                 .isEqualTo(WriteState.UNKNOWN);
         WriteId write = new WriteId(Writes.hex(random, 16));
@@ -274,7 +274,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
     @Test
     void anAbandonedRecallLeavesItsChunksAsGarbageAndTheObjectRemote() throws Exception {
         released();
-        directory.garbage().settle(container, garbage().stream().map(GarbageNote::id).toList());
+        directory.garbage().removeNotes(container, garbage().stream().map(GarbageNote::id).toList());
         WriteId write = new WriteId(Writes.hex(random, 16));
         directory.propose(new BeginWrite(container, write, KEY));
         directory.propose(new StageMetachunks(container, write, List.of(writes.metachunk(0, 0, 100))));
@@ -301,10 +301,10 @@ class DirectoryTransitionsTest extends TransitionScenario {
         directory = DirectoryEngine.open(DirectorySettings.in(folder), Clock.systemUTC(), random);
         transitions = directory.transitions();
         assertThat(transitions.containersWithOpenIntents(Optional.empty(), 10)).containsExactly(container);
-        assertThat(transitions.open(container, Optional.empty(), 10)).containsExactly(verified);
+        assertThat(transitions.openIntents(container, Optional.empty(), 10)).containsExactly(verified);
         assertThat(transitions.latest(container, generation())).contains(verified);
-        long first = directory.drawTerm();
-        assertThat(directory.drawTerm()).isEqualTo(first + 1);
+        long first = directory.allocateTerm();
+        assertThat(directory.allocateTerm()).isEqualTo(first + 1);
     }
 
     @Test
@@ -338,11 +338,11 @@ class DirectoryTransitionsTest extends TransitionScenario {
                     directory.candidates().current(container, new ObjectKey("k" + i)).orElseThrow().generation());
         }
         List<Intent> planned = transitions.plan(container, CAUSE, TIER, versions);
-        long expected = transitions.expect(container, "cold", "f1", attempt(1, 1), FAR);
+        long expected = transitions.reservePackKey(container, "cold", "f1", attempt(1, 1), FAR);
         assertThat(transitions.commit(new SharedPack(expected, remote(), EVIDENCE, FAR, 100, 1000, FAR, planned,
                 Collections.nCopies(100, new PackEntry(20, 10))))).hasSize(100);
-        directory.backups().record(container, remote(), 1_000, Optional.empty());
-        List<Intent> committed = transitions.open(container, Optional.empty(), 1000);
+        directory.backups().recordBackup(container, remote(), 1_000, Optional.empty());
+        List<Intent> committed = transitions.openIntents(container, Optional.empty(), 1000);
         assertThat(transitions.release(committed, EVIDENCE)).hasSize(100);
 
         List<GarbageNote> notes = garbage();
@@ -352,7 +352,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
         for (WriteId write : written) {
             assertThat(directory.write(container, write)).isEqualTo(WriteState.COMMITTED);
         }
-        directory.garbage().settle(container, notes.stream().map(GarbageNote::id).toList());
+        directory.garbage().removeNotes(container, notes.stream().map(GarbageNote::id).toList());
         for (WriteId write : written) {
             assertThat(directory.write(container, write)).isEqualTo(WriteState.UNKNOWN);
         }
@@ -368,7 +368,7 @@ class DirectoryTransitionsTest extends TransitionScenario {
                     directory.candidates().current(container, new ObjectKey("k" + i)).orElseThrow().generation());
         }
         List<Intent> planned = transitions.plan(container, CAUSE, TIER, versions);
-        long expected = transitions.expect(container, "cold", "f1", attempt(1, 1), FAR);
+        long expected = transitions.reservePackKey(container, "cold", "f1", attempt(1, 1), FAR);
         var pack = new SharedPack(expected, remote(), EVIDENCE, FAR, 10, 100, FAR, planned,
                 Collections.nCopies(10, new PackEntry(20, 10)));
         assertThat(transitions.commit(pack.part(0, 5))).hasSize(5);
@@ -392,8 +392,8 @@ class DirectoryTransitionsTest extends TransitionScenario {
         directory.garbage().defer(container,
                 new GarbageNote.LocalChunks(note.id(), later.plus(Duration.ofHours(1)), note.replicas()));
         assertThat(directory.garbage().containersWithGarbage(later, Optional.empty(), 10)).isEmpty();
-        directory.garbage().settle(container, List.of(note.id()));
-        directory.garbage().settle(container, List.of(note.id()));
+        directory.garbage().removeNotes(container, List.of(note.id()));
+        directory.garbage().removeNotes(container, List.of(note.id()));
         assertThat(garbage()).isEmpty();
     }
 }

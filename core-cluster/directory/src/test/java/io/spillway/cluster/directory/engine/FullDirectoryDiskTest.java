@@ -145,7 +145,7 @@ class FullDirectoryDiskTest {
         } while (last instanceof Outcome.Created && made.size() < 2000);
         assertThat(last).as("after %s buckets", made.size()).isInstanceOfSatisfying(Outcome.Refused.class,
                 refused -> assertThat(refused.refusal()).isInstanceOf(Refusal.NoRoom.class));
-        assertThat(directory.hasRoomForBytes()).isFalse();
+        assertThat(directory.hasSpaceForInline()).isFalse();
         assertThatThrownBy(() -> directory.transitions().plan(made.getFirst(),
                 new Cause.ByRequest("test", Instant.now()), new Movement.Recall("cold"),
                 Map.of(new IntentId("1".repeat(32)),
@@ -165,7 +165,7 @@ class FullDirectoryDiskTest {
             keys.add(new ObjectKey("object-" + i));
             assertThat(put(bucket, "object-" + i)).isInstanceOf(Outcome.Written.class);
         }
-        directory.keepRoom();
+        directory.reserveDiskSpace();
         disk.fill();
         // The disk is asked ten times a second, so some may still be let in.
         awaitThat(() -> put(bucket, "one-more") instanceof Outcome.Refused);
@@ -190,9 +190,9 @@ class FullDirectoryDiskTest {
             assertThat(put(bucket, "object-" + i)).isInstanceOf(Outcome.Written.class);
         }
         Path copy = disk.folder().resolve("copy.sqlite");
-        directory.keepRoom();
+        directory.reserveDiskSpace();
         disk.fill();
-        directory.keepRoom();
+        directory.reserveDiskSpace();
         assertThatThrownBy(() -> directory.backups().copyTo(bucket, copy))
                 .isInstanceOf(ObjectStoreException.InsufficientStorage.class)
                 .hasMessageMatching(

@@ -97,8 +97,8 @@ class IdleUploadsTest {
         assertThat(directory.uploads(bucket, new UploadListRequest("", "", "", Optional.empty(), 10)).uploads())
                 .extracting(UploadListing.Upload::key).extracting(ObjectKey::value).containsExactly("slow", "young");
         directory.countUsage(10);
-        assertThat(directory.holdings(ACCOUNT)).containsEntry(Limit.BYTES, 100L).containsEntry(Limit.UPLOADS, 2L);
-        assertThat(directory.garbage().due(bucket, now, Optional.empty(), 10)).hasSize(1);
+        assertThat(directory.usageByLimit(ACCOUNT)).containsEntry(Limit.BYTES, 100L).containsEntry(Limit.UPLOADS, 2L);
+        assertThat(directory.garbage().dueNotes(bucket, now, Optional.empty(), 10)).hasSize(1);
     }
 
     /** S3's own time: days after it was begun, at the next midnight, whether parts come or not. */

@@ -32,7 +32,7 @@ class InlineTransitionsTest extends TransitionScenario {
         Intent committed = committed();
         assertThat(location()).isInstanceOfSatisfying(Location.Both.class,
                 both -> assertThat(both.near()).isEqualTo(small.metachunks().getFirst().location()));
-        directory.backups().record(container, remote(), 1_000, Optional.empty());
+        directory.backups().recordBackup(container, remote(), 1_000, Optional.empty());
         advanced(committed, ((Committed) committed.state()).release(EVIDENCE));
         assertThat(location()).isInstanceOf(Location.Remote.class);
         assertThat(garbage()).isEmpty();
@@ -51,7 +51,7 @@ class InlineTransitionsTest extends TransitionScenario {
     void whatIsRecalledIsChunksWhateverItWas() throws Exception {
         CommitObject small = putInline();
         Intent committed = committed();
-        directory.backups().record(container, remote(), 1_000, Optional.empty());
+        directory.backups().recordBackup(container, remote(), 1_000, Optional.empty());
         advanced(committed, ((Committed) committed.state()).release(EVIDENCE));
         WriteId write = new WriteId(Writes.hex(random, 16));
         Metachunk fetched = writes.metachunk(0, 0, 100);
@@ -83,7 +83,7 @@ class InlineTransitionsTest extends TransitionScenario {
     private CommitObject putInline() throws Exception {
         CommitObject small = writes.inline(container, KEY.value(), 100);
         assertThat(directory.propose(small)).isInstanceOf(Outcome.Written.class);
-        directory.garbage().settle(container, garbage().stream().map(GarbageNote::id).toList());
+        directory.garbage().removeNotes(container, garbage().stream().map(GarbageNote::id).toList());
         return small;
     }
 }

@@ -104,7 +104,7 @@ class ManyGroupsTest {
             GroupMap map = groups().map();
             GroupSurvey survey = groups().survey();
             return map.groups().stream().allMatch(group -> !group.changing() && group.members().size() >= 3
-                    && survey.leader(group).isPresent() && group.members().stream().allMatch(survey::runs))
+                    && survey.leader(group).isPresent() && group.members().stream().allMatch(survey::isRunning))
                     && new GroupPlanner(map, survey, GroupPlanner.Conditions.NONE, Set.of()).next(() -> true)
                             .equals(map)
                     && new GroupPlanner(map, survey, GroupPlanner.Conditions.NONE, Set.of()).transfer().isEmpty();
@@ -227,14 +227,14 @@ class ManyGroupsTest {
         DirectoryEngine counter = storage.engine();
         leaderOf(1).engine().led().countUsageForQuotas(2);
         counter.awaitCurrent();
-        assertThat(counter.holdings(AccountName.DEFAULT)).as("without a quota").containsEntry(Limit.OBJECTS, 0L);
+        assertThat(counter.usageByLimit(AccountName.DEFAULT)).as("without a quota").containsEntry(Limit.OBJECTS, 0L);
         counter.propose(new NamespaceCommand.LimitAccount(AccountName.DEFAULT, Limit.BYTES, Optional.of(1L))).applied();
         await("the count for a quota", () -> {
             for (Node node : nodes.running()) {
                 node.engine().led().countUsageForQuotas(2);
             }
             counter.awaitCurrent();
-            return counter.holdings(AccountName.DEFAULT).get(Limit.OBJECTS) == 1 + atMember.acknowledged.size()
+            return counter.usageByLimit(AccountName.DEFAULT).get(Limit.OBJECTS) == 1 + atMember.acknowledged.size()
                     + atStorage.acknowledged.size();
         });
 
@@ -242,13 +242,13 @@ class ManyGroupsTest {
         ContainerRef again = bucket(nodes.named("c"), "new-0");
         assertThat(storage.engine().findCurrent(new ContainerName("new-0")).orElseThrow().ref()).isEqualTo(again);
         await("the deleted bucket to drain", () -> {
-            nodes.leader().engine().driveOn();
+            nodes.leader().engine().resumePendingContainers();
             return storage.engine().findContainer(fresh.getFirst()).isEmpty();
         });
         await("the deleted bucket's files to go", () -> files(fresh.getFirst()).isEmpty());
 
         await("one leader on each node", () -> nodes.running().stream()
-                .allMatch(node -> node.engine().groups().led().keySet().stream().filter(id -> id > 0).count() <= 1));
+                .allMatch(node -> node.engine().groups().ledTerms().keySet().stream().filter(id -> id > 0).count() <= 1));
         await("each bucket to be one node's work", () -> nodes.running().stream()
                 .mapToInt(node -> node.engine().led().containers(Optional.empty(), 10).size()).sum() == 5);
     }
@@ -294,13 +294,13 @@ class ManyGroupsTest {
     /** Walks and scans, whose state travels with each call. */
     private static List<Object> queries(DirectoryEngine engine, ContainerRef bucket) throws ObjectStoreException {
         var outlines = engine.candidates().outlines(bucket).getFirst();
-        var retained = engine.remoteObjects().retained(bucket);
+        var retained = engine.remoteObjects().scanRetained(bucket);
         var copies = engine.copies(bucket, "", -1, 5);
         return List.of(outlines.next(), outlines.next(), retained.next(), retained.next(), retained.next(),
                 retained.next(), copies,
                 engine.keyOf(bucket, copies.getFirst().owner()), engine.recount(bucket), engine.quota(bucket),
                 engine.usage(bucket),
-                engine.expiry().aside(bucket), engine.remoteObjects().doubtful(bucket, 0, 10));
+                engine.expiry().softDeletedUsage(bucket), engine.remoteObjects().listFailedVerification(bucket, 0, 10));
     }
 
     private Node leaderOf(int group) throws Exception {
@@ -339,7 +339,7 @@ class ManyGroupsTest {
         assertThat(groups().map().group(GroupMap.ROOT).members()).extracting(Replica::node).hasSize(3).contains("d");
 
         lost.open();
-        lost.engine().awaitOthers();
+        lost.engine().awaitQuorum();
         writer.verify(lost);
         await("its old root replica to go", () -> !Files.exists(lost.path()));
         awaitBalance();

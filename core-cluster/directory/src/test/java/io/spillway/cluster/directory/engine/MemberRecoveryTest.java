@@ -82,8 +82,8 @@ class MemberRecoveryTest {
     }
 
     private void assertEqual(Node other) throws Exception {
-        a.engine().awaitOthers();
-        other.engine().awaitOthers();
+        a.engine().awaitQuorum();
+        other.engine().awaitQuorum();
         assertThat(DirectoryRows.of(other.path())).isEqualTo(DirectoryRows.of(a.path()));
     }
 
@@ -158,7 +158,7 @@ class MemberRecoveryTest {
                 a.engine().group().files().snapshot(damaged).writeTo(copy, wanted);
                 taken.complete(true);
                 deliver.join();
-            }, a.path(), call.answer());
+            }, a.path(), call.respond());
         });
         b.engine().group().files().containers().quarantine(damaged, new DamagedFileException("damaged"));
         put(a, damaged, "first");
@@ -183,7 +183,7 @@ class MemberRecoveryTest {
         List<Peer> outdated = a.engine().members();
         nodes.join("b");
 
-        assertThatThrownBy(() -> nodes.leader().engine().group().log().change(outdated, outdated))
+        assertThatThrownBy(() -> nodes.leader().engine().group().log().changeMembers(outdated, outdated))
                 .isInstanceOf(IOException.class);
         assertThat(a.engine().members()).hasSize(2);
     }
@@ -230,7 +230,7 @@ class MemberRecoveryTest {
             new ForcedQuorum(b.path(), Clock.systemUTC()).force(b.member(), new Random(run));
         }
         b.open();
-        b.engine().awaitOthers();
+        b.engine().awaitQuorum();
         long before = b.engine().group().appliedIndex();
         put(b, bucket, "new");
 
@@ -260,7 +260,7 @@ class MemberRecoveryTest {
         put(a, buckets.getLast(), "key");
         for (Node node : all) {
             node.engine().awaitCurrent();
-            assertThat(node.engine().group().applier().heldFrom()).isEqualTo(Long.MAX_VALUE);
+            assertThat(node.engine().group().applier().firstSkippedIndex()).isEqualTo(Long.MAX_VALUE);
             assertThat(node.engine().term()).isEqualTo(term);
             assertThat(file(node.path(), lost)).doesNotExist();
         }
@@ -272,10 +272,10 @@ class MemberRecoveryTest {
 
     private static void awaitLogReleased(Node node) throws Exception {
         node.engine().awaitCurrent();
-        for (int i = 0; i < 300 && node.engine().group().applier().heldFrom() != Long.MAX_VALUE; i++) {
+        for (int i = 0; i < 300 && node.engine().group().applier().firstSkippedIndex() != Long.MAX_VALUE; i++) {
             Thread.sleep(100);
         }
-        assertThat(node.engine().group().applier().heldFrom()).isEqualTo(Long.MAX_VALUE);
+        assertThat(node.engine().group().applier().firstSkippedIndex()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
@@ -287,7 +287,7 @@ class MemberRecoveryTest {
         long term = nodes.leader().engine().term();
         for (Node node : all) {
             node.engine().awaitCurrent();
-            var _ = node.engine().group().buckets().use(bucket,
+            var _ = node.engine().group().buckets().withFile(bucket,
                     open -> open.logged().write(file -> file.update("UPDATE version SET crc=crc+1")));
         }
 
@@ -300,7 +300,7 @@ class MemberRecoveryTest {
         for (Node node : all) {
             awaitLogReleased(node);
             assertThat(node.engine().term()).isEqualTo(term);
-            boolean found = node.engine().group().buckets().use(bucket,
+            boolean found = node.engine().group().buckets().withFile(bucket,
                     open -> open.read(reads -> reads.current(new ObjectKey("good")).isPresent()));
             assertThat(found).isTrue();
         }

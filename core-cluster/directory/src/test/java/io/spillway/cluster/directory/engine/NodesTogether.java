@@ -73,10 +73,10 @@ final class NodesTogether implements AutoCloseable {
             address = new NodeAddress(HOST, FreePorts.reserve());
             Path file = folder.resolve(name + ".p12");
             if (first == null) {
-                first = NodeCertificates.found(file, cluster, id, HOST);
+                first = NodeCertificates.createForNewCluster(file, cluster, id, HOST);
                 certificates = first;
             } else {
-                certificates = NodeCertificates.accept(file, first.forNode(id, HOST));
+                certificates = NodeCertificates.install(file, first.issueFor(id, HOST));
             }
             member = new GroupMember(name, address, certificates);
             nodes.put(name, this);
@@ -156,7 +156,7 @@ final class NodesTogether implements AutoCloseable {
         /** What it gets when it copies the others' directory. */
         byte[] copyOfOthers() throws IOException {
             try (OtherMembers others = new OtherMembers(member);
-                    NodeClient.Answer copy = others.askLeader(opened(), DirectoryService.COPY, PATIENCE)) {
+                    NodeClient.StreamedResponse copy = others.askLeader(opened(), DirectoryService.COPY, PATIENCE)) {
                 return copy.body().readAllBytes();
             }
         }
@@ -191,7 +191,7 @@ final class NodesTogether implements AutoCloseable {
     }
 
     void found(Node alone) throws IOException {
-        alone.engine.found(alone.member);
+        alone.engine.bootstrapGroup(alone.member);
     }
 
     Node join(String name) throws IOException {
@@ -223,7 +223,7 @@ final class NodesTogether implements AutoCloseable {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (System.nanoTime() < end) {
             for (Node node : nodes.values()) {
-                if (node.engine != null && node.engine.leads()) {
+                if (node.engine != null && node.engine.isLeader()) {
                     return node;
                 }
             }

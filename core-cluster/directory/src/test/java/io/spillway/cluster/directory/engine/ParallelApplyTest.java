@@ -43,12 +43,12 @@ class ParallelApplyTest {
                 entry.add(CommandCodec.encode(directory.group().time().operation(directory.newOperation(),
                         Origin.APPLIANCE,
                         new Writes(random).put(buckets.get(i % 6), "key", 1, WriteCondition.IF_ABSENT))
-                        .at(directory.group().level())));
+                        .withLevel(directory.group().level())));
             }
         }
         LogPosition position = new LogPosition(1, 1000);
         try (GroupFiles files = GroupFiles.open(settings, Clock.systemUTC())) {
-            var applier = new GroupApplier(files, new DirectoryRoom(settings), _ -> false, new FileWorkers(4));
+            var applier = new GroupApplier(files, new DirectoryDiskSpace(settings), _ -> false, new FileWorkers(4));
 
             List<byte[]> answers = files.containers().use(buckets.getFirst(), slow -> slow.logged().write(_ -> {
                 var applying = CompletableFuture.supplyAsync(() -> applier.apply(position, entry),

@@ -146,7 +146,7 @@ class RefusedForGoodTest {
                         .isInstanceOf(Outcome.Unknown.class);
                 assertThat(directory.containersOf(ACCOUNT)).extracting(ContainerEntry::ref).contains(beta)
                         .hasSize(1 + start);
-                assertThat(directory.holdings(ACCOUNT)).containsKey(Limit.UPLOADS);
+                assertThat(directory.usageByLimit(ACCOUNT)).containsKey(Limit.UPLOADS);
                 assertThat(directory.propose(writes.put(beta, "one", 1))).isInstanceOf(Outcome.Written.class);
                 create(directory, "gamma-" + start);
                 assertThat(directory.namespaceDamages()).as("told to the operator").extracting(Damage::message)

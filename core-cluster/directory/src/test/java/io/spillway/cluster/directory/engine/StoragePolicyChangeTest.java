@@ -33,7 +33,7 @@ class StoragePolicyChangeTest extends TransitionScenario {
     private static final StoragePolicyName DISKS = new StoragePolicyName("archive-disks");
 
     private Candidate candidate() throws Exception {
-        return directory.candidates().exact(container, KEY, put.version()).orElseThrow();
+        return directory.candidates().findVersion(container, KEY, put.version()).orElseThrow();
     }
 
     private StoragePolicyName storagePolicy() throws Exception {
@@ -48,9 +48,9 @@ class StoragePolicyChangeTest extends TransitionScenario {
                 List.of(new Judged(KEY, put.version(), Optional.empty())));
         OperationId operation = directory.newOperation();
         for (int i = 0; i < 2; i++) {
-            assertThat(directory.propose(operation, change, Directory.PATIENCE)).isEqualTo(new Outcome.Moved(1));
+            assertThat(directory.propose(operation, change, Directory.PROPOSAL_TIMEOUT)).isEqualTo(new Outcome.Moved(1));
         }
-        assertThat(transitions.store(container, DISKS, List.of(candidate()))).as("it has it already").isZero();
+        assertThat(transitions.setStoragePolicy(container, DISKS, List.of(candidate()))).as("it has it already").isZero();
         directory.close();
         directory = DirectoryEngine.open(DirectorySettings.in(folder), Clock.systemUTC(), random);
 
@@ -67,9 +67,9 @@ class StoragePolicyChangeTest extends TransitionScenario {
         Candidate judged = candidate();
         directory.propose(new TagObject(container, KEY, Optional.empty(), new Tags(Map.of("keep", "here"))));
 
-        assertThat(transitions.store(container, DISKS, List.of(judged))).isZero();
+        assertThat(transitions.setStoragePolicy(container, DISKS, List.of(judged))).isZero();
         assertThat(storagePolicy()).isEqualTo(put.head().storagePolicy());
-        assertThat(transitions.store(container, DISKS, List.of(candidate()))).isOne();
+        assertThat(transitions.setStoragePolicy(container, DISKS, List.of(candidate()))).isOne();
     }
 
     @Test
@@ -81,20 +81,20 @@ class StoragePolicyChangeTest extends TransitionScenario {
 
         assertThat(directory.propose(new ChangeStoragePolicy(container, DISKS, List.of(marker))))
                 .isEqualTo(new Outcome.Moved(0));
-        assertThat(transitions.store(container, DISKS, List.of(candidate()))).isOne();
+        assertThat(transitions.setStoragePolicy(container, DISKS, List.of(candidate()))).isOne();
         assertThat(storagePolicy()).isEqualTo(DISKS);
     }
 
     @Test
     void itChangesInTheMiddleOfAMoveAndWhileTheBytesAreInATarget() throws Exception {
         Intent verified = verified();
-        assertThat(transitions.store(container, DISKS, List.of(candidate()))).isOne();
+        assertThat(transitions.setStoragePolicy(container, DISKS, List.of(candidate()))).isOne();
         Intent committed = advanced(verified, ((Verified) verified.state()).commit(FAR));
-        directory.backups().record(container, remote(), 1_000, Optional.empty());
+        directory.backups().recordBackup(container, remote(), 1_000, Optional.empty());
         advanced(committed, ((Committed) committed.state()).release(EVIDENCE));
         assertThat(storagePolicy()).isEqualTo(DISKS);
 
-        assertThat(transitions.store(container, put.head().storagePolicy(), List.of(candidate()))).isOne();
+        assertThat(transitions.setStoragePolicy(container, put.head().storagePolicy(), List.of(candidate()))).isOne();
         assertThat(storagePolicy()).isEqualTo(put.head().storagePolicy());
         assertThat(location()).isInstanceOf(Location.Remote.class);
     }

@@ -28,7 +28,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.api.registry.KeptTexts;
+import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.view.DirectoryRows;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
@@ -122,7 +122,7 @@ class ThreeDirectoriesTest {
     /** Nothing is written any more, and all have everything. */
     private void assertEqual(Node... together) throws IOException, SQLException {
         for (Node node : together) {
-            node.engine().awaitOthers();
+            node.engine().awaitQuorum();
         }
         List<Path> paths = new ArrayList<>();
         for (Node node : together) {
@@ -200,7 +200,7 @@ class ThreeDirectoriesTest {
         assertThat(old.engine().countUsage(10)).as("a follower publishes nothing").isZero();
         successor.countUsage(10);
         assertThat(successor.countUsage(10)).isZero();
-        assertThat(successor.holdings(ACCOUNT)).containsEntry(Limit.BYTES, 100L);
+        assertThat(successor.usageByLimit(ACCOUNT)).containsEntry(Limit.BYTES, 100L);
     }
 
     @Test
@@ -263,7 +263,7 @@ class ThreeDirectoriesTest {
 
         Node leader = nodes.leader();
         Node away = leader == c ? b : c;
-        away.engine().awaitOthers();
+        away.engine().awaitQuorum();
         long last = away.engine().appliedIndex();
         away.close();
         Files.createFile(away.path().resolve(MARK));
@@ -303,7 +303,7 @@ class ThreeDirectoriesTest {
         List<String> written = new ArrayList<>();
         Node away = leaveBehind(bucket, written);
         away.open();
-        away.engine().awaitOthers();
+        away.engine().awaitQuorum();
         assertHas(away, bucket, written);
         assertThat(hasCopied(away)).isTrue();
         assertEqual(a, b, c);
@@ -337,7 +337,7 @@ class ThreeDirectoriesTest {
             }
             Files.createFile(live.resolve(MARK));
             // From the end back to the kill.
-            Files.createFile(live.resolve(DirectoryCopy.WHOLE));
+            Files.createFile(live.resolve(DirectoryCopy.COMPLETE_MARKER));
             Files.move(kept, former);
             if (this != AFTER_THE_RENAMES) {
                 Files.move(live, fresh);
@@ -372,7 +372,7 @@ class ThreeDirectoriesTest {
 
         away.open();
 
-        away.engine().awaitOthers();
+        away.engine().awaitQuorum();
         assertHas(away, bucket, written);
         assertThat(hasCopied(away)).as("a copy that was whole is used").isNotEqualTo(killed.hadReceivedAll());
         assertEqual(a, b, c);
@@ -397,7 +397,7 @@ class ThreeDirectoriesTest {
                 .resolve(bucket.value() + ".db");
         Files.write(file, new byte[8192]);
         hurt.open();
-        hurt.engine().awaitOthers();
+        hurt.engine().awaitQuorum();
         if (!isWrittenTo) {
             try {
                 // The log that is applied at the start may have met the damage, and the file may be good again by now.
@@ -473,14 +473,14 @@ class ThreeDirectoriesTest {
     void onlyTheLeaderWritesACheckpointAndNobodyAnUndeclaredRow() throws Exception {
         three(MUCH);
         Node leader = nodes.leader();
-        KeptTexts stale = (leader == a ? b : a).engine().texts();
-        KeptTexts current = leader.engine().texts();
-        current.keep("recall/1", "state=CANCELLED");
+        StateStore stale = (leader == a ? b : a).engine().stateStore();
+        StateStore current = leader.engine().stateStore();
+        current.save("recall/1", "state=CANCELLED");
 
-        assertThatThrownBy(() -> stale.keep("recall/1", "state=RUNNING")).hasMessageContaining("leader");
-        assertThatThrownBy(() -> stale.forget("recall/1")).hasMessageContaining("leader");
+        assertThatThrownBy(() -> stale.save("recall/1", "state=RUNNING")).hasMessageContaining("leader");
+        assertThatThrownBy(() -> stale.delete("recall/1")).hasMessageContaining("leader");
         assertThat(current.find("recall/1")).contains("state=CANCELLED");
-        stale.keep("sweep/its-own-volume", "done");
-        assertThatThrownBy(() -> current.keep("surprise/1", "x")).hasMessageContaining("StateKind");
+        stale.save("sweep/its-own-volume", "done");
+        assertThatThrownBy(() -> current.save("surprise/1", "x")).hasMessageContaining("StateKind");
     }
 }

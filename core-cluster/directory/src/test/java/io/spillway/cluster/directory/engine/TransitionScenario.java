@@ -129,7 +129,7 @@ abstract class TransitionScenario {
 
     Intent released() throws Exception {
         Intent committed = committed();
-        directory.backups().record(container, remote(), 1_000, Optional.empty());
+        directory.backups().recordBackup(container, remote(), 1_000, Optional.empty());
         return advanced(committed, ((Committed) committed.state()).release(EVIDENCE));
     }
 
@@ -138,7 +138,7 @@ abstract class TransitionScenario {
     }
 
     List<GarbageNote> garbage() throws Exception {
-        return directory.garbage().due(container, FAR, Optional.empty(), 100);
+        return directory.garbage().dueNotes(container, FAR, Optional.empty(), 100);
     }
 
     List<ChunkReplica> replicas() {

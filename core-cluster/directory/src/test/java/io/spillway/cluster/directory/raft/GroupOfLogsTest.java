@@ -42,7 +42,7 @@ class GroupOfLogsTest {
 
     @BeforeAll
     static void found() throws IOException {
-        trusted = NodeCertificates.found(certificates.resolve("c.p12"), new ClusterId(UUID.randomUUID()),
+        trusted = NodeCertificates.createForNewCluster(certificates.resolve("c.p12"), new ClusterId(UUID.randomUUID()),
                 new NodeId(UUID.randomUUID()), HOST);
     }
 
@@ -61,7 +61,7 @@ class GroupOfLogsTest {
         }
 
         @Override
-        public boolean canGoOn() {
+        public boolean canResume() {
             return true;
         }
 
@@ -132,9 +132,9 @@ class GroupOfLogsTest {
             for (int i = 0; i < 5; i++) {
                 alone.propose(("alone-" + i).getBytes(StandardCharsets.UTF_8), PATIENCE);
             }
-            alone.durableUpTo(first.files.applied());
+            alone.markDurable(first.files.applied());
         }
-        ReplicatedLog.found(first.path(), first.files.applied(), new Member("a", HOST, first.route.port(),
+        ReplicatedLog.bootstrap(first.path(), first.files.applied(), new Member("a", HOST, first.route.port(),
                 trusted.keyManager(), trusted.trustManager(), trusted::isRevoked));
         first.open();
         first.log.awaitCurrent(PATIENCE);
@@ -145,11 +145,11 @@ class GroupOfLogsTest {
     private Node join(String name, Node leader) throws Exception {
         Node joining = new Node(name);
         joining.files.copy(leader.files);
-        ReplicatedLog.beginBehind(joining.path(), joining.files.applied());
+        ReplicatedLog.resetAfter(joining.path(), joining.files.applied());
         joining.open();
         List<Peer> members = new ArrayList<>(leader.log.peers());
         members.add(joining.peer());
-        leader.log.change(leader.log.peers(), members);
+        leader.log.changeMembers(leader.log.peers(), members);
         joining.log.awaitCurrent(PATIENCE);
         return joining;
     }
@@ -200,12 +200,12 @@ class GroupOfLogsTest {
         first.write("together");
         Node joining = new Node("b");
         joining.files.copy(first.files);
-        ReplicatedLog.beginBehind(joining.path(), joining.files.applied());
+        ReplicatedLog.resetAfter(joining.path(), joining.files.applied());
         joining.open();
 
         joining.log.member.division().close();
 
-        first.log.change(first.log.peers(), List.of(first.peer(), joining.peer()));
+        first.log.changeMembers(first.log.peers(), List.of(first.peer(), joining.peer()));
         joining.log.awaitCurrent(PATIENCE);
         assertThat(joining.log.peers()).extracting(Peer::name).containsExactlyInAnyOrder("a", "b");
     }

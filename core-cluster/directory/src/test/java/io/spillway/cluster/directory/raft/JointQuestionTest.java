@@ -18,7 +18,7 @@ class JointQuestionTest {
     private static final Duration NEVER = Duration.ofHours(1);
 
     private final BlockingQueue<Sent> sent = new LinkedBlockingQueue<>();
-    private final JointQuestion<String> question = new JointQuestion<>(this::send, NEVER, NEVER);
+    private final CoalescedRead<String> question = new CoalescedRead<>(this::send, NEVER, NEVER);
 
     private CompletableFuture<String> send() {
         Sent one = new Sent(new CompletableFuture<>(), Thread.currentThread());
@@ -30,9 +30,9 @@ class JointQuestionTest {
 
     @Test
     void whoAsksWhileAQuestionIsOnItsWayWaitsForTheNextOne() throws Exception {
-        CompletableFuture<String> first = question.ask();
-        CompletableFuture<String> second = question.ask();
-        CompletableFuture<String> third = question.ask();
+        CompletableFuture<String> first = question.read();
+        CompletableFuture<String> second = question.read();
+        CompletableFuture<String> third = question.read();
         Sent old = sent.take();
         assertThat(sent).isEmpty();
 
@@ -48,9 +48,9 @@ class JointQuestionTest {
 
     @Test
     void aQuestionThatIsNeverAnsweredHoldsUpNoOtherForLong() throws Exception {
-        var bounded = new JointQuestion<>(this::send, NEVER);
-        CompletableFuture<String> lost = bounded.ask();
-        CompletableFuture<String> second = bounded.ask();
+        var bounded = new CoalescedRead<>(this::send, NEVER);
+        CompletableFuture<String> lost = bounded.read();
+        CompletableFuture<String> second = bounded.read();
 
         Sent _ = sent.take();
         sent.take().answer().complete("here");
@@ -61,8 +61,8 @@ class JointQuestionTest {
 
     @Test
     void whoBringsAnAnswerSendsNoQuestion() throws Exception {
-        CompletableFuture<String> _ = question.ask();
-        CompletableFuture<String> _ = question.ask();
+        CompletableFuture<String> _ = question.read();
+        CompletableFuture<String> _ = question.read();
 
         sent.take().answer().complete("old");
 
@@ -71,22 +71,22 @@ class JointQuestionTest {
 
     @Test
     void aFailureIsForThoseWhoAskedOnly() throws Exception {
-        CompletableFuture<String> first = question.ask();
-        CompletableFuture<String> second = question.ask();
+        CompletableFuture<String> first = question.read();
+        CompletableFuture<String> second = question.read();
 
         sent.take().answer().completeExceptionally(new IllegalStateException("gone"));
         sent.take().answer().complete("here");
 
         assertThatThrownBy(first::get).isInstanceOf(ExecutionException.class).hasMessageContaining("gone");
         assertThat(second.get()).isEqualTo("here");
-        CompletableFuture<String> later = question.ask();
+        CompletableFuture<String> later = question.read();
         assertThat(sent.poll(2, TimeUnit.MINUTES)).isNotNull();
         assertThat(later).isNotDone();
     }
 
     @Test
     void anOpenQuestionIsRepeatedAndTheFirstAnswerCounts() throws Exception {
-        CompletableFuture<String> answer = new JointQuestion<>(this::send).ask();
+        CompletableFuture<String> answer = new CoalescedRead<>(this::send).read();
         Sent _ = sent.take();
         sent.take().answer().complete("repeated");
 

@@ -14,10 +14,10 @@ class LogStateMachineTest {
         LogStateMachine machine = new LogStateMachine((_, operations) -> operations, new DurablePosition(folder),
                 new LogPosition(2, 100), new LogFolder(folder), () -> {});
 
-        machine.keepBehind(98);
+        machine.setPurgeLimit(98);
         assertThat(machine.takeSnapshot()).as("none is taken").isNegative();
 
-        machine.keepBehind(105);
+        machine.setPurgeLimit(105);
         assertThat(machine.takeSnapshot()).isEqualTo(100);
     }
 }

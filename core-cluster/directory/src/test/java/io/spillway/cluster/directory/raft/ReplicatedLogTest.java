@@ -66,7 +66,7 @@ class ReplicatedLogTest {
             for (int i = 0; i < 10; i++) {
                 log.propose(bytes("op" + i), PATIENCE);
             }
-            log.durableUpTo(first.positions.get(5));
+            log.markDurable(first.positions.get(5));
         }
         Recorder second = new Recorder();
         try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, second, new Membership.Alone(), () -> {})) {
@@ -81,7 +81,7 @@ class ReplicatedLogTest {
     void aLogThatRatisHasClosedIsOpenedAgain() throws Exception {
         Recorder recorder = new Recorder() {
             @Override
-            public boolean canGoOn() {
+            public boolean canResume() {
                 return true;
             }
         };
@@ -137,7 +137,7 @@ class ReplicatedLogTest {
                 log.propose(large, PATIENCE);
             }
             assertThat(segments()).hasSizeGreaterThan(5);
-            log.durableUpTo(recorder.positions.getLast());
+            log.markDurable(recorder.positions.getLast());
             long deadline = System.nanoTime() + PATIENCE.toNanos();
             while (segments().size() > 2 && System.nanoTime() < deadline) {
                 Thread.onSpinWait();
@@ -195,13 +195,13 @@ class ReplicatedLogTest {
             }
 
             @Override
-            public boolean canGoOn() {
+            public boolean canResume() {
                 return !full.get();
             }
         };
         try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, applier, new Membership.Alone(), () -> {})) {
             log.propose(bytes("a"), PATIENCE);
-            log.durableUpTo(recorder.positions.getLast());
+            log.markDurable(recorder.positions.getLast());
             log.propose(bytes("b"), PATIENCE);
             full.set(true);
             assertThatThrownBy(() -> log.propose(bytes("c"), PATIENCE)).isInstanceOf(ProposalOutcomeUnknown.class)
@@ -219,7 +219,7 @@ class ReplicatedLogTest {
         try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
             log.propose(bytes("one"), PATIENCE);
             log.propose(bytes("two"), PATIENCE);
-            log.durableUpTo(recorder.positions.getLast());
+            log.markDurable(recorder.positions.getLast());
         }
         flipLastByte();
         Recorder again = new Recorder();
@@ -318,7 +318,7 @@ class ReplicatedLogTest {
         Recorder recorder = new Recorder();
         try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
             log.propose(bytes("a"), PATIENCE);
-            log.durableUpTo(recorder.positions.getLast());
+            log.markDurable(recorder.positions.getLast());
         }
         for (Path segment : segments()) {
             Files.delete(segment);
@@ -333,7 +333,7 @@ class ReplicatedLogTest {
         Recorder recorder = new Recorder();
         try (ReplicatedLog log = ReplicatedLog.open(directory, SETTINGS, recorder, new Membership.Alone(), () -> {})) {
             log.propose(bytes("a"), PATIENCE);
-            log.durableUpTo(recorder.positions.getLast());
+            log.markDurable(recorder.positions.getLast());
         }
         Path durable = directory.resolve("durable");
         Files.writeString(durable, Files.readString(durable).replace(" 1 ", " 1 9"));

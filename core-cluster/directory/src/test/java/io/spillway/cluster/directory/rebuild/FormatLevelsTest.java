@@ -31,7 +31,7 @@ import io.spillway.cluster.directory.command.CommandCodec;
 import io.spillway.cluster.directory.command.Operation;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.cluster.directory.engine.DirectorySettings;
-import io.spillway.cluster.directory.namespace.NamespaceRefit;
+import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.policy.fact.Facts.ElapsedFact;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.predicate.Relation;
@@ -52,7 +52,7 @@ class FormatLevelsTest extends RebuildScenario {
     void openAtLevel23() throws IOException {
         directory.close();
         Files.createDirectories(folder.resolve("old"));
-        try (NamespaceRefit empty = NamespaceRefit.open(folder.resolve("old/directory.db"))) {
+        try (NamespaceRestore empty = NamespaceRestore.open(folder.resolve("old/directory.db"))) {
             empty.commit(0);
         }
         directory = open("old");
@@ -196,7 +196,7 @@ class FormatLevelsTest extends RebuildScenario {
     @Test
     void aNewerLogEntryIsRefusedByName() {
         byte[] entry = CommandCodec.encode(new Operation(directory.newOperation(), Instant.EPOCH,
-                new NamespaceCommand.DrawTerm()).at(FormatLevel.NEWEST));
+                new NamespaceCommand.DrawTerm()).withLevel(FormatLevel.NEWEST));
         assertThat(CommandCodec.decodeOperation(entry).level()).isEqualTo(FormatLevel.NEWEST);
         entry[1]++;
         assertThatThrownBy(() -> CommandCodec.decodeOperation(entry)).isInstanceOf(FormatTooNewException.class);
@@ -233,9 +233,9 @@ class FormatLevelsTest extends RebuildScenario {
         var old = new Predicate.ElapsedIs(ElapsedFact.FILE_AGE, Relation.GREATER, Duration.ofDays(4000 - 505));
         Instant reviewed = now.minus(Duration.ofHours(25));
         var review = new Candidates.Review("p", 1, reviewed,
-                directory.candidates().standing(bucket).time().plusMillis(1), reviewed);
-        Candidates.Walk walk = directory.candidates().changed(bucket,
-                new Candidates.Changed(old, List.of(old), review, now));
+                directory.candidates().scanState(bucket).time().plusMillis(1), reviewed);
+        Candidates.VersionCursor walk = directory.candidates().scanChanged(bucket,
+                new Candidates.IncrementalScan(old, List.of(old), review, now));
         List<String> keys = new ArrayList<>();
         for (var page = walk.next(100); page.isPresent(); page = walk.next(100)) {
             page.get().forEach(candidate -> keys.add(candidate.generation().key().value()));
@@ -248,9 +248,9 @@ class FormatLevelsTest extends RebuildScenario {
         for (int i = 0; i < 260; i++) {
             put(bucket, "old-" + i);
         }
-        assertThat(directory.reverse().fill(bucket)).isFalse();
+        assertThat(directory.reverse().indexNextPage(bucket)).isFalse();
         raise();
-        assertThat(directory.reverse().fill(bucket)).isTrue();
+        assertThat(directory.reverse().indexNextPage(bucket)).isTrue();
         // On both sides of the fill's position.
         delete(bucket, "old-0");
         delete(bucket, "old-259");
@@ -264,7 +264,7 @@ class FormatLevelsTest extends RebuildScenario {
     private void assertFills(int objects) throws Exception {
         assertThat(directory.reverse().holdings(bucket)).isEmpty();
         while (directory.reverse().holdings(bucket).isEmpty()) {
-            boolean _ = directory.reverse().fill(bucket);
+            boolean _ = directory.reverse().indexNextPage(bucket);
         }
         var holdings = directory.reverse().holdings(bucket).orElseThrow();
         assertThat(holdings.stream().mapToLong(holding -> holding.metachunks()).sum()).isEqualTo(objects);

@@ -16,8 +16,8 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
-import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjects.LostObject;
-import io.spillway.cluster.api.restore.Rebuilt;
+import io.spillway.cluster.api.restore.DirectoryRebuild.LostObjectListener.LostObject;
+import io.spillway.cluster.api.restore.RebuildResult;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.ObjectCommand.DeleteObject;
 import io.spillway.cluster.directory.ObjectVersion;
@@ -88,24 +88,24 @@ abstract class RebuildScenario {
         return copy;
     }
 
-    Rebuilt rebuild(Optional<Path> namespace, FileCopy... containers) throws Exception {
+    RebuildResult rebuild(Optional<Path> namespace, FileCopy... containers) throws Exception {
         return rebuild(Set.of(), DROPPED, 0, namespace, containers);
     }
 
     /** Loses the directory and opens the one that was made from these copies. */
-    Rebuilt rebuild(Set<VolumeId> volumes, Secrets secrets, long term, Optional<Path> namespace,
+    RebuildResult rebuild(Set<VolumeId> volumes, Secrets secrets, long term, Optional<Path> namespace,
             FileCopy... containers) throws Exception {
         directory.close();
         var rebuilder = DirectoryRebuilder.begin(
                 new DirectoryRebuilder.Settings(folder.resolve("second"), volumes, Writes.GRACES, secrets),
                 Clock.systemUTC());
         if (namespace.isPresent()) {
-            rebuilder.takeNamespace(namespace.get());
+            rebuilder.addNamespaceBackup(namespace.get());
         }
         for (FileCopy copy : containers) {
-            rebuilder.takeContainer(copy.container, copy.file, backup(), Instant.now());
+            rebuilder.addContainerBackup(copy.container, copy.file, backup(), Instant.now());
         }
-        Rebuilt rebuilt = rebuilder.assemble(term, lost::add);
+        RebuildResult rebuilt = rebuilder.assemble(term, lost::add);
         rebuilder.publish();
         directory = open("second");
         return rebuilt;

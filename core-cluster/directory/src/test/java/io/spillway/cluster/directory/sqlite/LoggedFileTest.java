@@ -35,9 +35,9 @@ class LoggedFileTest {
 
     private static void remove(LoggedFile file, String which) {
         file.write(database -> database.update("DELETE FROM kept WHERE " + which));
-        file.committed(1);
+        file.markCommitted(1);
         file.flush();
-        assertThat(file.wantsFlush()).isFalse();
+        assertThat(file.needsFlush()).isFalse();
     }
 
     @Test
@@ -46,11 +46,11 @@ class LoggedFileTest {
         try (LoggedFile file = LoggedFile.open(path, FORMAT)) {
             remove(file, "id % 10 <> 0");
             file.shrink();
-            assertThat(file.wantsFlush()).as("not in one go").isTrue();
-            for (int i = 0; i < 3 && file.wantsFlush(); i++) {
+            assertThat(file.needsFlush()).as("not in one go").isTrue();
+            for (int i = 0; i < 3 && file.needsFlush(); i++) {
                 file.shrink();
             }
-            assertThat(file.wantsFlush()).isFalse();
+            assertThat(file.needsFlush()).isFalse();
             assertThat(Files.size(path)).as("while it is open").isLessThan(full / 7);
         }
         try (Database database = Database.open(path, FORMAT)) {
@@ -66,7 +66,7 @@ class LoggedFileTest {
         try (LoggedFile file = LoggedFile.open(path, FORMAT)) {
             remove(file, "id % 10 = 0");
             file.shrink();
-            assertThat(file.wantsFlush()).isFalse();
+            assertThat(file.needsFlush()).isFalse();
         }
         assertThat(Files.size(path)).isEqualTo(full);
     }
@@ -82,7 +82,7 @@ class LoggedFileTest {
         try (LoggedFile file = LoggedFile.open(path, FORMAT)) {
             remove(file, "true");
             file.shrink();
-            assertThat(file.wantsFlush()).isFalse();
+            assertThat(file.needsFlush()).isFalse();
         }
         assertThat(Files.size(path)).isEqualTo(full);
     }
@@ -147,7 +147,7 @@ class LoggedFileTest {
     void aLargeFileHasALargeCacheOnlyWhileItIsBusy() {
         try (LoggedFile file = LoggedFile.open(path, FORMAT)) {
             Supplier<Integer> cacheKib = () -> file.write(
-                    database -> -database.allOnce("PRAGMA cache_size", row -> row.integer(1), List.of()).getFirst());
+                    database -> -database.allUncached("PRAGMA cache_size", row -> row.integer(1), List.of()).getFirst());
             file.write(database -> database.update("INSERT INTO kept VALUES (NULL, zeroblob(8 << 20))"));
             file.flush();
             assertThat(cacheKib.get()).as("busy, but small").isEqualTo(Database.CACHE_KIB);
@@ -163,12 +163,12 @@ class LoggedFileTest {
                 file.flush();
             }
             assertThat(Database.walOf(path).toFile().length()).as("the WAL after a burst")
-                    .isEqualTo(Database.WAL_KEPT_BYTES);
+                    .isEqualTo(Database.WAL_SIZE_LIMIT_BYTES);
 
-            for (int i = 0; i < 100 && file.wantsFlush(); i++) {
+            for (int i = 0; i < 100 && file.needsFlush(); i++) {
                 file.flush();
             }
-            assertThat(file.wantsFlush()).isFalse();
+            assertThat(file.needsFlush()).isFalse();
             assertThat(cacheKib.get()).isEqualTo(Database.CACHE_KIB);
             assertThat(Database.walOf(path)).isEmptyFile();
         }
