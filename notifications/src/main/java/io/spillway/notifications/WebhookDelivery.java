@@ -31,7 +31,7 @@ import io.spillway.cluster.api.name.AccountName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
-import io.spillway.cluster.directory.engine.EventDirectory;
+import io.spillway.cluster.directory.engine.port.EventDirectory;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import io.spillway.line.pace.Backoff;
 import io.spillway.line.pace.Ticker;

@@ -23,7 +23,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.schedule.PeriodicTask;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
-import io.spillway.cluster.directory.engine.EventDirectory;
+import io.spillway.cluster.directory.engine.port.EventDirectory;
 import io.spillway.cluster.registry.SealedWebhooks;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import io.spillway.notifications.WebhookClient.CheckingResolver;

@@ -25,7 +25,7 @@ import io.spillway.cluster.api.transition.SiteReplicaVerifier.Copy;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.SealedSite.Role;
-import io.spillway.cluster.directory.engine.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.failover.SiteRoles;
 import io.spillway.replication.protocol.CopyClaim;

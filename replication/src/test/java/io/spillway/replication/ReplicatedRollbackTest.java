@@ -19,7 +19,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.WriteId;
-import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.line.TransferMemory;
 import org.junit.jupiter.api.BeforeEach;

@@ -33,7 +33,7 @@ import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Item;
 import io.spillway.cluster.directory.Section.Standing;
 import io.spillway.cluster.directory.engine.DirectoryEngine;
-import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.policy.check.PolicyChecker;

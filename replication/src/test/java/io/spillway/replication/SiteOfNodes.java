@@ -17,7 +17,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.NodeAdmission;
+import io.spillway.cluster.directory.engine.placement.NodeAdmission;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;
 import io.spillway.cluster.link.NodeCertificates;

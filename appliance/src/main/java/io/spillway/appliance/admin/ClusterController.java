@@ -25,7 +25,7 @@ import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.job.RecurringJobSettings;
 import io.spillway.cluster.api.name.NodeId;
-import io.spillway.cluster.directory.engine.Groups;
+import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.directory.topology.GroupSurvey;
 import io.spillway.cluster.link.NodeAddress;

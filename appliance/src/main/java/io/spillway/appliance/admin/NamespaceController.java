@@ -27,7 +27,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.view.ClusterView;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.cluster.directory.SealedSite;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.cluster.registry.NamespaceRegistry;
 import org.jspecify.annotations.Nullable;
 

@@ -22,7 +22,7 @@ import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.datadirectory.DataDirectory;
 import io.spillway.cluster.datadirectory.DataDirectory.DataDirectoryException;
 import io.spillway.cluster.datadirectory.NodeIdentity;
-import io.spillway.cluster.directory.engine.ForcedQuorum;
+import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;

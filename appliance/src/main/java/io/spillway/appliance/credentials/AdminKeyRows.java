@@ -11,7 +11,7 @@ import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.StateKind;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.membership.ClusterMembership;

@@ -10,7 +10,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
-import io.spillway.cluster.directory.engine.Groups;
+import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.membership.ClusterMembership;
 import jakarta.inject.Singleton;
 

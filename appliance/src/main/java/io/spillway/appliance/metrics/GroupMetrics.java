@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.spillway.cluster.api.name.NodeId;
-import io.spillway.cluster.directory.engine.Groups;
+import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.topology.GroupMap;
 
 /** The metadata groups, as this node sees them without asking others. */

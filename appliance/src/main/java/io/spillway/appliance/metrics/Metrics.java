@@ -27,7 +27,7 @@ import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.spillway.cluster.api.name.NodeId;
-import io.spillway.cluster.directory.engine.Groups;
+import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.tiered.ReadCache;
 import io.spillway.functions.api.Outcome;
 import io.spillway.functions.trigger.ActiveFunction;

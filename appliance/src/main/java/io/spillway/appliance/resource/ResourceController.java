@@ -29,7 +29,7 @@ import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cli.config.ResourceFolder;
 import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.membership.ClusterMembership;
 
 /** The settings of all namespaces as resources, for {@code spillway config}. */

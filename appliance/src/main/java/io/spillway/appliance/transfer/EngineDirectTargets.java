@@ -14,7 +14,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.directory.Directory;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.move.DirectUploads;
 import io.spillway.tiering.policy.PolicyRegistry;

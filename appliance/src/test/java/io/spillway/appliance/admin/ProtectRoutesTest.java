@@ -28,7 +28,7 @@ import io.spillway.cluster.api.account.Secret;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.format.FormatLevels;
 import io.spillway.cluster.api.name.NamespaceName;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.policy.Policy;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.tier.target.Targets.Evacuation;

@@ -12,7 +12,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.ClusterId;
-import io.spillway.cluster.directory.container.ContainerImport;
+import io.spillway.cluster.directory.container.backup.ContainerImport;
 import io.spillway.cluster.directory.rebuild.DirectoryImport;
 import io.spillway.cluster.directory.rebuild.RestoredMark;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;

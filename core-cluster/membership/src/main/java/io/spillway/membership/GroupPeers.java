@@ -13,7 +13,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.directory.command.RemoteCalls;
-import io.spillway.cluster.directory.engine.Groups;
+import io.spillway.cluster.directory.engine.placement.Groups;
 import io.spillway.cluster.directory.topology.GroupMap;
 
 /** Divides background work by the leaders of the metadata groups. */

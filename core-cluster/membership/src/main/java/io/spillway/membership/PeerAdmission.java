@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.MemberDirectory;
+import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;
 import io.spillway.cluster.link.NodeAddress;
 import io.spillway.cluster.link.NodeCall;

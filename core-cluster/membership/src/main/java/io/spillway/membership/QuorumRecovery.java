@@ -13,7 +13,7 @@ import java.util.Set;
 import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.cluster.datadirectory.PrivateFile;
-import io.spillway.cluster.directory.engine.ForcedQuorum;
+import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
 import io.spillway.cluster.directory.engine.GroupMember;
 import io.spillway.cluster.directory.raft.ReplicatedLog;
 import io.spillway.cluster.directory.raft.ReplicatedLog.Peer;

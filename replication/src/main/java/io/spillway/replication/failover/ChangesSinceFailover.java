@@ -18,7 +18,7 @@ import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.engine.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.upkeep.EncryptionJob;
 import io.spillway.replication.protocol.DivergentVersion;
 

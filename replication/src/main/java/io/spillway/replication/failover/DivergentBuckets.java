@@ -15,7 +15,7 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.engine.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.replication.site.SiteContext;
 
 /** Recreates, at the primary, a bucket that only the former primary has. */

@@ -22,7 +22,7 @@ import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.engine.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.replication.protocol.DivergenceQuery;
 import io.spillway.replication.protocol.DivergentChangePage;
 import io.spillway.replication.protocol.DivergentChangePage.Cursor;

@@ -49,7 +49,7 @@ import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Standing;
-import io.spillway.cluster.directory.engine.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.protocol.DivergenceCursor;
 import io.spillway.replication.protocol.DivergencePage;

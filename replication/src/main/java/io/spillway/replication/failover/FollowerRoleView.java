@@ -4,7 +4,7 @@ import java.util.Optional;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.SealedSite.Role;
-import io.spillway.cluster.directory.engine.MemberDirectory;
+import io.spillway.cluster.directory.engine.port.MemberDirectory;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 

@@ -17,7 +17,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.DivergentChange;
 import io.spillway.cluster.directory.ObjectHead;
 import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.engine.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.replication.protocol.DivergenceQuery;
 import io.spillway.replication.protocol.DivergentChangePage.Entry;
 

@@ -12,7 +12,7 @@ import io.spillway.cluster.api.schedule.Waits;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.SealedSite.Role;
 import io.spillway.cluster.directory.Section.Standing;
-import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.replication.protocol.Link;

@@ -26,7 +26,7 @@ import io.spillway.cluster.api.state.StateTable;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.cluster.directory.namespace.IdentityRows;
 import io.spillway.replication.site.SiteContext;
 

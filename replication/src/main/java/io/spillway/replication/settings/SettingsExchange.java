@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.engine.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.replication.protocol.Link;

@@ -19,7 +19,7 @@ import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
-import io.spillway.cluster.directory.engine.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.registry.SealedSites;
 import io.spillway.cluster.registry.SealedSites.Site;
 

@@ -12,7 +12,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.directory.Section.Item;
 import io.spillway.cluster.directory.Section.LateSlot;
-import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.replication.protocol.Link;
 import io.spillway.replication.protocol.Message;
 import io.spillway.replication.site.SiteContext;

@@ -38,7 +38,7 @@ import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.Section.Item;
-import io.spillway.cluster.directory.engine.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.store.ArrivingChunks.Piece;
 import io.spillway.line.Lane;
 import io.spillway.line.meter.Wait;

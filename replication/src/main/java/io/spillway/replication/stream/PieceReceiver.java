@@ -16,7 +16,7 @@ import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.Section;
 import io.spillway.cluster.directory.StreamCommand.Arrived;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.engine.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.store.ArrivingChunks;
 import io.spillway.line.TransferMemory;
 import io.spillway.replication.protocol.Message;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import io.spillway.cluster.api.format.FormatLevel;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.directory.engine.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.registry.SyncRecord;
 
 /**

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.cluster.directory.engine.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.line.meter.TransferId;
 import io.spillway.line.meter.TransferMeter;
 import io.spillway.line.meter.TransferMeters;

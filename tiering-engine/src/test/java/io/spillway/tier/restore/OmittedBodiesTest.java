@@ -15,7 +15,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.FolderTarget;

@@ -27,7 +27,7 @@ import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.StateTable;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.directory.SealedSite;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.policy.CapacityPolicy;
 import io.spillway.policy.Policy;

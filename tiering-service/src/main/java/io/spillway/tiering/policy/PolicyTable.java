@@ -15,7 +15,7 @@ import io.spillway.cluster.api.registry.PolicyRecords.Timing;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.StateTable;
 import io.spillway.cluster.directory.command.Cbor;
-import io.spillway.cluster.directory.engine.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.policy.Rule;
 import io.spillway.policy.check.CheckResult;

@@ -1,5 +1,12 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.ObjectCommands;
+import io.spillway.cluster.directory.container.policy.ReadTable;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.version.WriteTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +25,7 @@ import io.spillway.cluster.directory.ObjectCommand.CommitObject;
 import io.spillway.cluster.directory.TieringCommand;
 import io.spillway.cluster.directory.TieringCommand.PlanIntents;
 import io.spillway.cluster.directory.command.Operation;
-import io.spillway.cluster.directory.container.MetachunkTable.Extent;
+import io.spillway.cluster.directory.container.location.MetachunkTable.Extent;
 import io.spillway.cluster.directory.sqlite.Database;
 
 /**

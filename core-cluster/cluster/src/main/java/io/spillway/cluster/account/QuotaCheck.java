@@ -14,7 +14,7 @@ import io.spillway.cluster.api.object.Authoriser.Action;
 import io.spillway.cluster.api.object.Authoriser.Resource;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.object.RequestContext;
-import io.spillway.cluster.directory.engine.UsageDirectory;
+import io.spillway.cluster.directory.engine.port.UsageDirectory;
 
 /**
  * An authoriser decorator that rejects writes to accounts at their quota. Usage is counted about once a second and

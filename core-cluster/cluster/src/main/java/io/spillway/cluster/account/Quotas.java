@@ -19,7 +19,7 @@ import io.spillway.cluster.directory.FileCommand.LimitContainer;
 import io.spillway.cluster.directory.NamespaceCommand.LimitAccount;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.UpkeepCommand.CorrectUsage;
-import io.spillway.cluster.directory.engine.UsageDirectory;
+import io.spillway.cluster.directory.engine.port.UsageDirectory;
 
 /** Reports usage and manages the quotas of accounts and buckets. */
 public final class Quotas {

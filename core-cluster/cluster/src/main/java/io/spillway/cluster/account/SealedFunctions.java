@@ -18,7 +18,7 @@ import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand.ChangeFunctions;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.SealedSite;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.keys.MasterKey;
 

@@ -23,7 +23,7 @@ import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.SealedSite;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.cluster.directory.namespace.IdentityRows;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.keys.MasterKey;

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.PeriodicTask;
-import io.spillway.cluster.directory.engine.UsageDirectory;
+import io.spillway.cluster.directory.engine.port.UsageDirectory;
 
 /**
  * Keeps account usage current. Each bucket counts its usage in the same transaction as each change; this class only

@@ -8,7 +8,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.directory.NamespaceCommand;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.placement.StoragePolicy;
 

@@ -21,7 +21,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.RegistryCache;
 import io.spillway.cluster.directory.SealedSite;
 import io.spillway.cluster.directory.SealedSite.Role;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.keys.MasterKey;
 
 /**

@@ -20,7 +20,7 @@ import io.spillway.cluster.directory.NamespaceCommand.RemoveWebhook;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.RegistryCache;
 import io.spillway.cluster.directory.SealedWebhook;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.keys.MasterKey;
 
 /** Stores webhooks in the directory with encrypted URLs and tokens, and caches them decrypted. */

@@ -17,7 +17,7 @@ import io.spillway.cluster.directory.NamespaceCommand.ResumeLifecycles;
 import io.spillway.cluster.directory.NamespaceCommand.TimePolicy;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.RegistryCache;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 
 /** Policies, stored in the directory; those in force are held in memory, the rest is read. */
 public final class StoredPolicies implements PolicyRecords {

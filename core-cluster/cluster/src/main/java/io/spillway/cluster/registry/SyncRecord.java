@@ -9,7 +9,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.directory.SealedSite;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 
 /**
  * What a site remembers about the settings that it exchanges with its peer; see

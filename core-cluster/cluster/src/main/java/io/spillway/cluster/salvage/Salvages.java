@@ -30,7 +30,7 @@ import io.spillway.cluster.directory.OpenUploads;
 import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.Refusal;
 import io.spillway.cluster.directory.SealedSite;
-import io.spillway.cluster.directory.engine.RegistryDirectory;
+import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.cluster.salvage.SalvageStatus.Result;
 import io.spillway.cluster.salvage.SalvageStatus.State;
 import io.spillway.cluster.store.LocalNode;

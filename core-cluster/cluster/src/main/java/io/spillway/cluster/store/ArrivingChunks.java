@@ -28,7 +28,7 @@ import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectCommand.BeginWrite;
 import io.spillway.cluster.directory.ObjectCommand.StageMetachunks;
 import io.spillway.cluster.directory.WriteId;
-import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.line.TransferMemory;
 import org.jspecify.annotations.Nullable;

@@ -23,7 +23,7 @@ import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.conscience.Conscience.VolumeScore;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Holding;
-import io.spillway.cluster.directory.engine.ChunkDirectory;
+import io.spillway.cluster.directory.engine.port.ChunkDirectory;
 import io.spillway.cluster.placement.StoragePolicies;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

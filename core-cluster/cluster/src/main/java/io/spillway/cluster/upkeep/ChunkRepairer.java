@@ -27,7 +27,7 @@ import io.spillway.cluster.directory.Outcome;
 import io.spillway.cluster.directory.UpkeepCommand.ExpectCopies;
 import io.spillway.cluster.directory.UpkeepCommand.TakeCopies;
 import io.spillway.cluster.directory.UpkeepCommand.TakeCopies.Exchange;
-import io.spillway.cluster.directory.engine.ChunkDirectory;
+import io.spillway.cluster.directory.engine.port.ChunkDirectory;
 import io.spillway.cluster.erasure.StripeBuffers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -34,7 +34,7 @@ import io.spillway.cluster.conscience.Conscience.SuspectMetachunk;
 import io.spillway.cluster.conscience.Conscience.VolumeFault;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.SharedState;
-import io.spillway.cluster.directory.engine.ChunkDirectory;
+import io.spillway.cluster.directory.engine.port.ChunkDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -25,7 +25,7 @@ import io.spillway.cluster.api.state.RowFields;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.SharedState;
-import io.spillway.cluster.directory.engine.ChunkDirectory;
+import io.spillway.cluster.directory.engine.port.ChunkDirectory;
 import io.spillway.line.pace.Throttle;
 import io.spillway.line.pace.Ticker;
 import org.slf4j.Logger;

@@ -17,7 +17,7 @@ import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.view.ClusterView.DamageReport;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.SharedState;
-import io.spillway.cluster.directory.engine.ChunkDirectory;
+import io.spillway.cluster.directory.engine.port.ChunkDirectory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -14,7 +14,7 @@ import io.spillway.cluster.chunk.ChunkVolume.StoredChunk;
 import io.spillway.cluster.directory.ContainerRows.WriteState;
 import io.spillway.cluster.directory.ObjectCommand;
 import io.spillway.cluster.directory.Outcome;
-import io.spillway.cluster.directory.engine.ChunkDirectory;
+import io.spillway.cluster.directory.engine.port.ChunkDirectory;
 import io.spillway.cluster.directory.rebuild.RestoreLosses;
 
 /**

@@ -21,7 +21,7 @@ import io.spillway.cluster.api.view.FaultTolerance;
 import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.ContainerRows.Copies;
-import io.spillway.cluster.directory.engine.ChunkDirectory;
+import io.spillway.cluster.directory.engine.port.ChunkDirectory;
 import io.spillway.cluster.placement.DataSecurity;
 import io.spillway.cluster.placement.StoragePolicies;
 import org.slf4j.Logger;

@@ -21,7 +21,7 @@ import io.spillway.cluster.chunk.ChunkException;
 import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Holding;
-import io.spillway.cluster.directory.engine.ChunkDirectory;
+import io.spillway.cluster.directory.engine.port.ChunkDirectory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

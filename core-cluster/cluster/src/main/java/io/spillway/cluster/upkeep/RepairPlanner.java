@@ -21,7 +21,7 @@ import io.spillway.cluster.conscience.Conscience;
 import io.spillway.cluster.directory.ContainerEntries;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Holding;
-import io.spillway.cluster.directory.engine.ChunkDirectory;
+import io.spillway.cluster.directory.engine.port.ChunkDirectory;
 import io.spillway.cluster.placement.DataSecurity;
 import io.spillway.cluster.placement.Placement;
 import io.spillway.cluster.placement.StoragePolicies;

@@ -40,7 +40,7 @@ import io.spillway.cluster.directory.Metachunk;
 import io.spillway.cluster.directory.ObjectVersion;
 import io.spillway.cluster.directory.container.ContainerFiles.Damage;
 import io.spillway.cluster.directory.engine.GroupMember;
-import io.spillway.cluster.directory.engine.HealthDirectory;
+import io.spillway.cluster.directory.engine.port.HealthDirectory;
 import io.spillway.cluster.directory.sqlite.DamagedRowException;
 import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.placement.Placement;

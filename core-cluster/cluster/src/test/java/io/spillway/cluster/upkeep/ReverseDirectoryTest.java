@@ -23,7 +23,7 @@ import io.spillway.cluster.conscience.NodeFacts;
 import io.spillway.cluster.conscience.Scoring;
 import io.spillway.cluster.directory.ContainerRows.Copies;
 import io.spillway.cluster.directory.Holding;
-import io.spillway.cluster.directory.engine.ReverseDirectory;
+import io.spillway.cluster.directory.engine.adapter.ReverseDirectory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

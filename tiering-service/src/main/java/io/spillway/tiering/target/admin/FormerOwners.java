@@ -12,7 +12,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.directory.Section;
-import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.restore.ClusterBackups;
 import io.spillway.tier.target.Target;

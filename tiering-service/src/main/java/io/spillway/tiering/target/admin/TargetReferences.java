@@ -26,7 +26,7 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions;
-import io.spillway.cluster.directory.engine.DirectoryStream;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
 import io.spillway.tier.evidence.DeletedHistory;
 import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.target.Targets;

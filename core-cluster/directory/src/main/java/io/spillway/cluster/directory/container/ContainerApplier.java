@@ -1,5 +1,41 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.backup.BackupJournal;
+import io.spillway.cluster.directory.container.backup.Backups;
+import io.spillway.cluster.directory.container.site.ChangeTable;
+import io.spillway.cluster.directory.container.site.DivergentReplay;
+import io.spillway.cluster.directory.container.site.DivergentTable;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.policy.ExpiryBrake;
+import io.spillway.cluster.directory.container.version.FileTimeTable;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.history.HistoryActivity;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.history.HistoryClock;
+import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.move.IntentCommands;
+import io.spillway.cluster.directory.container.setting.LifecycleTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.setting.NotificationTable;
+import io.spillway.cluster.directory.container.version.ObjectCommands;
+import io.spillway.cluster.directory.container.move.PackImport;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.policy.ReadTable;
+import io.spillway.cluster.directory.container.move.RecallCommit;
+import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.site.ReplicationCommands;
+import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
+import io.spillway.cluster.directory.container.policy.ReviewTable;
+import io.spillway.cluster.directory.container.history.Rollbacks;
+import io.spillway.cluster.directory.container.setting.SettingTable;
+import io.spillway.cluster.directory.container.setting.TagTable;
+import io.spillway.cluster.directory.container.move.TotalTables;
+import io.spillway.cluster.directory.container.history.UnprotectedTable;
+import io.spillway.cluster.directory.container.version.UploadCommands;
+import io.spillway.cluster.directory.container.location.VerificationTable;
+import io.spillway.cluster.directory.container.version.VersionLock;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import io.spillway.cluster.directory.container.version.WriteTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -23,13 +59,13 @@ import io.spillway.cluster.directory.UpkeepCommand;
 import io.spillway.cluster.directory.sqlite.DamagedFileException;
 
 /** Dispatches each container command, and refuses those that the container's state does not allow. */
-final class ContainerApplier {
+public final class ContainerApplier {
     private static final long SECOND = 1000;
     private static final long HOUR = Duration.ofHours(1).toMillis();
 
     private ContainerApplier() {}
 
-    static Outcome apply(Transaction tx, ContainerCommand command) {
+    public static Outcome apply(Transaction tx, ContainerCommand command) {
         if (tx.header().state == Header.State.DROPPED && command instanceof HistoryCommand.RecreateFile) {
             // The other members have replaced their files at this entry, and repair fetches one of those.
             throw new DamagedFileException("this node has an earlier file of bucket " + tx.header().ref);

@@ -1,5 +1,11 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.site.ChangeTable;
+import io.spillway.cluster.directory.container.setting.ContainerSettings;
+import io.spillway.cluster.directory.container.backup.ContainerSnapshot;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.setting.LifecycleTable;
+import io.spillway.cluster.directory.container.setting.SettingTable;
 import java.lang.ref.SoftReference;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -236,7 +242,7 @@ public final class ContainerFile implements ContainerSettings, AutoCloseable {
                 : OperationTable.applyOnce(database, operation, header.time, work, () -> header.restore(counts));
     }
 
-    static ContainerWork work(Database database, Header header, boolean lifecycle) {
+    public static ContainerWork work(Database database, Header header, boolean lifecycle) {
         if (header.state == Header.State.DROPPED) {
             // The work of an evicted file is another group's now.
             return new ContainerWork(0, 0, OptionalLong.empty(), 0, 0, false, false, false, true, true);

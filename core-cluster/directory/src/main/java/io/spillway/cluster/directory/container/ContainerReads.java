@@ -1,5 +1,14 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.policy.CandidateWalk;
+import io.spillway.cluster.directory.container.policy.ChangedWalk;
+import io.spillway.cluster.directory.container.setting.ContainerSettings;
+import io.spillway.cluster.directory.container.policy.FolderScan;
+import io.spillway.cluster.directory.container.history.HistoryReads;
+import io.spillway.cluster.directory.container.version.LockedWalk;
+import io.spillway.cluster.directory.container.policy.OutlinePart;
+import io.spillway.cluster.directory.container.location.PackedWalk;
+import io.spillway.cluster.directory.container.policy.PlacedVersions;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,16 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.backup.BackupJournal;
+import io.spillway.cluster.directory.container.move.Cohorts;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.history.HistoryNotes;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.policy.ReadTable;
+import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
+import io.spillway.cluster.directory.container.move.TotalTables;
+import io.spillway.cluster.directory.container.history.UnprotectedTable;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -10,14 +21,14 @@ import io.spillway.cluster.directory.sqlite.FileFormat;
  * The tables of a container's file. Ids are 16 raw bytes, times milliseconds since 1970, keys UTF-8 in byte order;
  * rows that a listing walks are narrow, and what it rarely needs stands in side tables.
  */
-final class ContainerSchema {
+public final class ContainerSchema {
     /** The SQLite application ID is "SpCt" in ASCII. */
     private static final int APPLICATION_ID = 0x53704374;
 
     /** Backups omit this index, because they are uploaded often and a restore can rebuild it. */
-    static final String BY_CREATED = "CREATE INDEX version_created ON version (created, key, version)";
+    public static final String BY_CREATED = "CREATE INDEX version_created ON version (created, key, version)";
 
-    static final FileFormat FORMAT = new FileFormat("container file", APPLICATION_ID, 21, List.of(
+    public static final FileFormat FORMAT = new FileFormat("container file", APPLICATION_ID, 21, List.of(
             """
                     CREATE TABLE container (
                       id INTEGER PRIMARY KEY CHECK (id = 1), ref TEXT NOT NULL, account TEXT NOT NULL, name TEXT NOT NULL,

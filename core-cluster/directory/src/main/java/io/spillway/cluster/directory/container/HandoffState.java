@@ -83,7 +83,7 @@ public record HandoffState(long move, Step step) {
                 }).orElse(NEVER_MOVED);
     }
 
-    static void clear(Database file, Header header) {
+    public static void clear(Database file, Header header) {
         if (header.level.isAtLeast(FormatLevel.V24)) {
             file.update("DELETE FROM handoff");
         }

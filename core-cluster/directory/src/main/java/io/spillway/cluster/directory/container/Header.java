@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.site.ChangeTable;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
 import java.sql.SQLException;
 import java.time.Period;
 import java.util.Optional;
@@ -21,61 +24,61 @@ import io.spillway.cluster.directory.sqlite.Row;
 import org.jspecify.annotations.Nullable;
 
 /** The header row of a container's file. A transaction loads it, changes it, and stores it before committing. */
-final class Header {
-    enum State {
+public final class Header {
+    public enum State {
         OPEN,
         /** The container is a site replica. */
         FOLLOWING, CLOSED, DROPPED
     }
 
-    final ContainerRef ref;
-    final AccountName account;
-    final ContainerName name;
+    public final ContainerRef ref;
+    public final AccountName account;
+    public final ContainerName name;
     /** The file's format level, which is stored in SQLite's user_version. */
-    FormatLevel level = FormatLevel.BASE;
-    LogPosition applied;
+    public FormatLevel level = FormatLevel.BASE;
+    public LogPosition applied;
     /** The latest time of an operation, in milliseconds. */
-    long time;
-    State state;
-    Versioning versioning = Versioning.OFF;
+    public long time;
+    public State state;
+    public Versioning versioning = Versioning.OFF;
     /** The Object Lock configuration, or null if Object Lock is disabled. */
-    ObjectLock.@Nullable Settings locking;
+    public ObjectLock.@Nullable Settings locking;
     /** The number of all versions and delete markers. */
-    long objects;
+    public long objects;
     /** The number of current versions. */
-    long current;
-    long bytes;
+    public long current;
+    public long bytes;
     /** The total size of the current versions. */
-    long currentBytes;
-    long lastChange;
+    public long currentBytes;
+    public long lastChange;
     /** The last change that the namespace's usage count includes. */
-    long counted;
+    public long counted;
     /** The numbers of active and dropped followers of the change log. */
-    long followers;
-    long dropped;
-    long openUploads;
+    public long followers;
+    public long dropped;
+    public long openUploads;
     /** The total size of the parts of open uploads. */
-    long partBytes;
-    long openIntents;
-    long garbageNotes;
-    long lastNote;
-    long lastBody;
-    long backupSequence;
-    byte @Nullable [] backup;
+    public long partBytes;
+    public long openIntents;
+    public long garbageNotes;
+    public long lastNote;
+    public long lastBody;
+    public long backupSequence;
+    public byte @Nullable [] backup;
     /** The container's quotas; null means unlimited. */
     @Nullable
-    Long maxObjects;
+    public Long maxObjects;
     @Nullable
-    Long maxBytes;
+    public Long maxBytes;
     /** Whether an operation of this transaction has replaced the lifecycle configuration, which others keep in memory. */
-    boolean newLifecycle;
+    public boolean newLifecycle;
     /** The protection settings, loaded on first use. */
     @Nullable
-    ProtectionRow protection;
+    public ProtectionRow protection;
     /** Whether this transaction has touched a settings document. */
-    boolean newDocuments;
+    public boolean newDocuments;
     /** Changes of the reverse directory that the running batch has yet to write; null outside a batch. */
-    ReverseDirectoryTable.@Nullable Pending pendingHoldings;
+    public ReverseDirectoryTable.@Nullable Pending pendingHoldings;
 
     private Header(ContainerRef ref, AccountName account, ContainerName name, LogPosition applied, long time,
             State state) {
@@ -87,7 +90,7 @@ final class Header {
         this.state = state;
     }
 
-    static void insert(Database file, CreateFile command, LogPosition applied, long time) {
+    public static void insert(Database file, CreateFile command, LogPosition applied, long time) {
         Header header = new Header(command.container(), command.account(), command.name(), applied, time,
                 command.following() ? State.FOLLOWING : State.OPEN);
         if (command.locking()) {
@@ -108,7 +111,7 @@ final class Header {
                 maxBytes, locking == null ? null : formatLocking(locking)};
     }
 
-    static Header load(Database file) {
+    public static Header load(Database file) {
         Header header = file
                 .one("""
                         SELECT ref, account, name, applied_term, applied_index, log_time, state, versioning, objects, bytes,
@@ -179,7 +182,7 @@ final class Header {
                 ObjectLock.Mode.valueOf(text.substring(0, space)), Period.parse(text.substring(space + 1)))));
     }
 
-    void store(Database file) {
+    public void store(Database file) {
         file.updateChecked(
                 """
                         UPDATE container SET ref=?, account=?, name=?, applied_term=?, applied_index=?, log_time=?, state=?,
@@ -190,7 +193,7 @@ final class Header {
     }
 
     /** Returns whether the container is neither closed nor dropped. */
-    boolean isInUse() {
+    public boolean isInUse() {
         return state == State.OPEN || state == State.FOLLOWING;
     }
 
@@ -209,7 +212,7 @@ final class Header {
                         + " operator for more"));
     }
 
-    Usage usage() {
+    public Usage usage() {
         return new Usage(current, currentBytes, objects - current, bytes - currentBytes);
     }
 

@@ -12,57 +12,57 @@ import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.directory.WriteId;
 
 /** Converts IDs and keys to and from their column values. */
-final class Ids {
+public final class Ids {
     /** The length of a raw ID. */
-    static final int BYTES = 16;
+    public static final int BYTES = 16;
 
     private static final HexFormat HEX = HexFormat.of();
 
     private Ids() {}
 
-    static byte[] raw(VersionId id) {
+    public static byte[] raw(VersionId id) {
         return HEX.parseHex(id.value());
     }
 
-    static byte[] raw(WriteId id) {
+    public static byte[] raw(WriteId id) {
         return HEX.parseHex(id.value());
     }
 
-    static byte[] raw(UploadId id) {
+    public static byte[] raw(UploadId id) {
         return HEX.parseHex(id.value());
     }
 
-    static byte[] raw(IntentId id) {
+    public static byte[] raw(IntentId id) {
         return HEX.parseHex(id.value());
     }
 
-    static byte[] digest(String hex) {
+    public static byte[] digest(String hex) {
         return HEX.parseHex(hex);
     }
 
-    static String hex(byte[] raw) {
+    public static String hex(byte[] raw) {
         return HEX.formatHex(raw);
     }
 
-    static VersionId version(byte[] raw) {
+    public static VersionId version(byte[] raw) {
         return new VersionId(hex(raw));
     }
 
-    static ObjectKey key(byte[] utf8) {
+    public static ObjectKey key(byte[] utf8) {
         return ObjectKey.fromUtf8(utf8);
     }
 
-    static byte[] utf8(String text) {
+    public static byte[] utf8(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
     /** Returns the smallest byte string greater than this one. */
-    static byte[] successor(byte[] bytes) {
+    public static byte[] successor(byte[] bytes) {
         return Arrays.copyOf(bytes, bytes.length + 1);
     }
 
     /** Returns the smallest byte string greater than all that begin with {@code prefix}, if there is one. */
-    static Optional<byte[]> prefixEnd(byte[] prefix) {
+    public static Optional<byte[]> prefixEnd(byte[] prefix) {
         for (int last = prefix.length - 1; last >= 0; last--) {
             if (prefix[last] != (byte) 0xff) {
                 byte[] next = Arrays.copyOf(prefix, last + 1);

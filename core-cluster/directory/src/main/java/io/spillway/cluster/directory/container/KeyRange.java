@@ -12,9 +12,9 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.spillway.policy.predicate.Predicate;
 
 /** A range of keys in byte order, from {@code low}, inclusive, to {@code high}, exclusive. */
-final class KeyRange {
+public final class KeyRange {
     /** No UTF-8 begins with this byte. */
-    static final byte[] AFTER_ALL_KEYS = {(byte) 0xff};
+    public static final byte[] AFTER_ALL_KEYS = {(byte) 0xff};
     private static final KeyRange EVERYTHING = new KeyRange(new byte[0], AFTER_ALL_KEYS);
 
     private final byte[] low;
@@ -26,16 +26,16 @@ final class KeyRange {
         this.high = high;
     }
 
-    byte[] low() {
+    public byte[] low() {
         return low;
     }
 
-    byte[] high() {
+    public byte[] high() {
         return high;
     }
 
     /** Returns sorted, disjoint ranges that contain every key that can match the condition. */
-    static List<KeyRange> of(Predicate condition) {
+    public static List<KeyRange> of(Predicate condition) {
         return switch (condition) {
             case Predicate.Constant(boolean value) -> value ? List.of(EVERYTHING) : List.of();
             case Predicate.KeyStartsWith(String prefix) -> List.of(ofPrefix(prefix));
@@ -48,12 +48,12 @@ final class KeyRange {
     }
 
     /** Returns the part of this range up to and including the key. */
-    KeyRange upTo(byte[] key) {
+    public KeyRange upTo(byte[] key) {
         return new KeyRange(low, Ids.successor(key));
     }
 
     /** Returns the part of this range after the key, if any. */
-    Optional<KeyRange> after(byte[] key) {
+    public Optional<KeyRange> after(byte[] key) {
         return intersect(new KeyRange(Ids.successor(key), AFTER_ALL_KEYS));
     }
 

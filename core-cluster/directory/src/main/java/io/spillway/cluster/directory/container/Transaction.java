@@ -1,5 +1,9 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.site.ChangeTable;
+import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.location.ReverseDirectoryTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -23,27 +27,27 @@ import io.spillway.cluster.directory.sqlite.Database;
  * @param origin the requester
  * @param imported the date that an imported version or marker had in another system
  */
-record Transaction(Database file, Header header, long now, long safeTime, long clock, Origin origin,
+public record Transaction(Database file, Header header, long now, long safeTime, long clock, Origin origin,
         Optional<Instant> imported) {
-    Transaction(Database file, Header header, long now, long safeTime, long clock, Origin origin) {
+    public Transaction(Database file, Header header, long now, long safeTime, long clock, Origin origin) {
         this(file, header, now, safeTime, clock, origin, Optional.empty());
     }
 
     /** Creates a context for internal work that does not depend on lock expiry. */
-    Transaction(Database file, Header header, long now) {
+    public Transaction(Database file, Header header, long now) {
         this(file, header, now, now, now, Origin.APPLIANCE);
     }
 
-    Transaction withOrigin(Origin other) {
+    public Transaction withOrigin(Origin other) {
         return new Transaction(file, header, now, safeTime, clock, other, imported);
     }
 
     /** Returns this context with a trusted clock time, which must not be ahead of the file's time. */
-    Transaction withTrustedTime(long trusted) {
+    public Transaction withTrustedTime(long trusted) {
         return new Transaction(file, header, now, trusted, trusted, origin, imported);
     }
 
-    Transaction importing(Instant modified) {
+    public Transaction importing(Instant modified) {
         return new Transaction(file, header, now, safeTime, clock, origin, Optional.of(modified));
     }
 
@@ -68,7 +72,7 @@ record Transaction(Database file, Header header, long now, long safeTime, long c
         }
     }
 
-    Instant instant() {
+    public Instant instant() {
         return Instant.ofEpochMilli(now);
     }
 
@@ -76,36 +80,36 @@ record Transaction(Database file, Header header, long now, long safeTime, long c
      * Returns the date for a new version. It follows the proposer's clock, since log time may be ahead after a clock
      * fault. It is never before the time that has certainly passed, so a slow clock cannot age new objects.
      */
-    Instant date() {
+    public Instant date() {
         long date = Math.min(now, Math.max(clock, safeTime));
         return Instant.ofEpochMilli(imported.isEmpty() ? date : Math.clamp(imported.get().toEpochMilli(), 0, date));
     }
 
     /** The time of this operation in the history, whatever date its object has. */
-    long commitTime() {
+    public long commitTime() {
         return header.level.isAtLeast(FormatLevel.V26)
                 ? Operation.commitTime(now, safeTime, clock)
                 : date().toEpochMilli();
     }
 
     /** Returns how far the time that has certainly passed is behind log time. */
-    long lag() {
+    public long lag() {
         return now - safeTime;
     }
 
     /** Returns when a grace period that starts now ends. It saturates, so an unlimited period is allowed. */
-    long timeAfter(Duration grace) {
+    public long timeAfter(Duration grace) {
         long due = now + grace.toMillis();
         return due < now ? Long.MAX_VALUE : due;
     }
 
     /** The stamp of what is written now: the number of the change that is recorded next. */
-    long nextStamp() {
+    public long nextStamp() {
         return header.lastChange + 1;
     }
 
     /** Returns the public ID of a version written now, or empty if versioning was never enabled. */
-    Optional<VersionId> publicId(VersionId version) {
+    public Optional<VersionId> publicId(VersionId version) {
         return switch (header.versioning) {
             case OFF -> Optional.empty();
             case ENABLED -> Optional.of(version);
@@ -114,7 +118,7 @@ record Transaction(Database file, Header header, long now, long safeTime, long c
     }
 
     /** Logs a change of a version, and returns its position. */
-    long recordChange(Change.Kind kind, VersionRow version) {
+    public long recordChange(Change.Kind kind, VersionRow version) {
         return recordChange(kind, version, Optional.empty());
     }
 
@@ -123,7 +127,7 @@ record Transaction(Database file, Header header, long now, long safeTime, long c
      *
      * @param former the previous current version
      */
-    long recordChange(Change.Kind kind, VersionRow version, Optional<VersionRow> former) {
+    public long recordChange(Change.Kind kind, VersionRow version, Optional<VersionRow> former) {
         HistoryLog.logChange(this, kind, version, former.isPresent());
         header.lastChange++;
         if (header.followers > 0) {
@@ -133,7 +137,7 @@ record Transaction(Database file, Header header, long now, long safeTime, long c
     }
 
     /** Logs a change of the container's settings, so that a new backup becomes due. */
-    void recordSettings() {
+    public void recordSettings() {
         header.lastChange++;
         if (header.followers > 0) {
             ChangeTable.append(this, Change.Kind.SETTINGS, null, Optional.empty());

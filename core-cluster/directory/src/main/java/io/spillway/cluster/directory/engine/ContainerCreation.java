@@ -1,5 +1,10 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.placement.BucketPlacement;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
+import io.spillway.cluster.directory.engine.recovery.DirectoryService;
+import io.spillway.cluster.directory.engine.placement.Groups;
+import io.spillway.cluster.directory.engine.routing.RoutedProposal;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -47,7 +52,7 @@ import io.spillway.cluster.directory.topology.GroupMap;
  *      ^------------------------ reclaimed, by a rollback -------------------------'
  * </pre>
  */
-final class ContainerCreation {
+public final class ContainerCreation {
     private static final int PAGE_SIZE = 256;
     /** Far more locks than containers are created or deleted concurrently. */
     private static final int LOCK_STRIPES = 64;
@@ -92,7 +97,7 @@ final class ContainerCreation {
      * Runs a creation or deletion to completion, starting with the given command. It runs on the leader, because the
      * locks are local to one node.
      */
-    Outcome begin(Command first) {
+    public Outcome begin(Command first) {
         try {
             if (requests.readLock().tryLock(Directory.PROPOSAL_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
                 try {

@@ -1,5 +1,27 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.adapter.DirectoryBackups;
+import io.spillway.cluster.directory.engine.adapter.DirectoryCandidates;
+import io.spillway.cluster.directory.engine.adapter.DirectoryChangeLog;
+import io.spillway.cluster.directory.engine.adapter.DirectoryDocuments;
+import io.spillway.cluster.directory.engine.adapter.DirectoryExpiry;
+import io.spillway.cluster.directory.engine.adapter.DirectoryGarbage;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.adapter.DirectoryHistory;
+import io.spillway.cluster.directory.engine.adapter.DirectoryRemoteObjects;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStream;
+import io.spillway.cluster.directory.engine.adapter.DirectoryTransitions;
+import io.spillway.cluster.directory.engine.port.EventDirectory;
+import io.spillway.cluster.directory.engine.routing.GroupService;
+import io.spillway.cluster.directory.engine.placement.Groups;
+import io.spillway.cluster.directory.engine.replica.HostedGroups;
+import io.spillway.cluster.directory.engine.port.MemberDirectory;
+import io.spillway.cluster.directory.engine.placement.NodeAdmission;
+import io.spillway.cluster.directory.engine.replica.ReadBarrier;
+import io.spillway.cluster.directory.engine.routing.RemoteGroup;
+import io.spillway.cluster.directory.engine.adapter.ReverseDirectory;
+import io.spillway.cluster.directory.engine.routing.RootView;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -262,7 +284,7 @@ public final class DirectoryEngine extends BucketQueries implements MemberDirect
         return router.root().replica().orElseThrow();
     }
 
-    DirectoryRouter router() {
+    public DirectoryRouter router() {
         return router;
     }
 

@@ -40,7 +40,7 @@ public record DirectorySettings(Path folder, int openFiles, ReplicatedLogSetting
                 new Graces(Duration.ofDays(7)), new ClusterId(new UUID(0, 0)), Map.of(), 32 << 20);
     }
 
-    DirectorySettings withFolder(Path other) {
+    public DirectorySettings withFolder(Path other) {
         return new DirectorySettings(other, openFiles, log, flushEvery, graces, site, accountLimits, reserve);
     }
 }

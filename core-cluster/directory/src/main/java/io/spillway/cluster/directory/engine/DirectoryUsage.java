@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -21,19 +21,19 @@ public record GroupMember(String name, NodeAddress address, NodeCertificates cer
         this(name, address, certificates, false);
     }
 
-    GroupMember named(String replica) {
+    public GroupMember named(String replica) {
         return new GroupMember(replica, address, certificates, storageOnly);
     }
 
-    GroupMap.Node node() {
+    public GroupMap.Node node() {
         return new GroupMap.Node(name, address.toString(), storageOnly);
     }
 
-    static GroupMap.Replica replica(Peer member) {
+    public static GroupMap.Replica replica(Peer member) {
         return new GroupMap.Replica(member.name(), addressOf(member).toString());
     }
 
-    static Peer peer(String name, String address) {
+    public static Peer peer(String name, String address) {
         return new Peer(name, NodeAddress.parse(address).raftAddress().toString(), 0);
     }
 
@@ -61,7 +61,7 @@ public record GroupMember(String name, NodeAddress address, NodeCertificates cer
         return new NodeAddress(log.host(), log.port() - 1);
     }
 
-    Member membership() {
+    public Member membership() {
         NodeAddress log = address.raftAddress();
         return new Member(name, log.host(), log.port(), certificates.keyManager(), certificates.trustManager(),
                 certificates::isRevoked);

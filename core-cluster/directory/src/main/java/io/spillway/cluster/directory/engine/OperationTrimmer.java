@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

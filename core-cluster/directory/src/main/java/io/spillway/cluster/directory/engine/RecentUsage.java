@@ -9,13 +9,13 @@ import io.spillway.cluster.directory.container.ContainerFile;
 import io.spillway.cluster.directory.container.ContainerReads;
 
 /** The usage that applied entries left in uncounted buckets, so that it can be published without opening their files. */
-final class RecentUsage {
+public final class RecentUsage {
     /** Buckets beyond this are counted from their files. */
     private static final int MAX_BUCKETS = 4096;
 
     private final Map<ContainerRef, ContainerReads.Counted> buckets = new LinkedHashMap<>();
 
-    synchronized void recordApplied(ContainerRef bucket, ContainerFile.Applied result) {
+    public synchronized void recordApplied(ContainerRef bucket, ContainerFile.Applied result) {
         if (result.work().uncounted() && (buckets.size() < MAX_BUCKETS || buckets.containsKey(bucket))) {
             buckets.put(bucket, result.usage());
         } else {
@@ -23,7 +23,7 @@ final class RecentUsage {
         }
     }
 
-    synchronized void remove(ContainerRef bucket) {
+    public synchronized void remove(ContainerRef bucket) {
         buckets.remove(bucket);
     }
 

@@ -1,5 +1,11 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.port.ChunkDirectory;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
+import io.spillway.cluster.directory.engine.adapter.DirectoryStateStore;
+import io.spillway.cluster.directory.engine.port.HealthDirectory;
+import io.spillway.cluster.directory.engine.port.SiteDirectory;
+import io.spillway.cluster.directory.engine.port.UsageDirectory;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;

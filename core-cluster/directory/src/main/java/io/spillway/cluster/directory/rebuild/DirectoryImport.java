@@ -13,7 +13,7 @@ import io.spillway.cluster.api.file.FileTrees;
 import io.spillway.cluster.directory.ContainerEntries.ContainerEntry;
 import io.spillway.cluster.directory.NamespaceCommand.Count;
 import io.spillway.cluster.directory.container.ContainerFiles;
-import io.spillway.cluster.directory.container.ContainerImport;
+import io.spillway.cluster.directory.container.backup.ContainerImport;
 import io.spillway.cluster.directory.group.WorkIndex;
 import io.spillway.cluster.directory.namespace.NamespaceRestore;
 import io.spillway.cluster.directory.raft.LogPosition;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 import io.spillway.cluster.api.name.VersionId;
 import io.spillway.cluster.directory.container.ContainerReads;
-import io.spillway.cluster.directory.container.PackedWalk;
+import io.spillway.cluster.directory.container.location.PackedWalk;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,5 +1,11 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.backup.AvailableVolumes;
+import io.spillway.cluster.directory.container.backup.BackupIncrement;
+import io.spillway.cluster.directory.container.backup.ContainerRestore;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.backup.InlineBodies;
+import io.spillway.cluster.directory.container.location.PackTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

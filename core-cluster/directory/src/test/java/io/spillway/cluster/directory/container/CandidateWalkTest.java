@@ -1,5 +1,9 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.policy.CandidateWalk;
+import io.spillway.cluster.directory.container.policy.FolderScan;
+import io.spillway.cluster.directory.container.version.VersionLock;
+import io.spillway.cluster.directory.container.version.VersionRow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

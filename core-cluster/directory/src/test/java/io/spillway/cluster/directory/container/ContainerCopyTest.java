@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.backup.ContainerRestore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

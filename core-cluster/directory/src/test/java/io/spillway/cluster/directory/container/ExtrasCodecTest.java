@@ -1,5 +1,7 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.version.ExtrasCodec;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.backup.ContainerRestore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.move.IntentTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,10 @@
 package io.spillway.cluster.directory.container;
 
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,5 +1,9 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
+import io.spillway.cluster.directory.engine.replica.GroupFolders;
+import io.spillway.cluster.directory.engine.placement.Groups;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

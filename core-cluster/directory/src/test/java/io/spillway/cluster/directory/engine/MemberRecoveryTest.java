@@ -1,5 +1,10 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.recovery.DirectoryService;
+import io.spillway.cluster.directory.engine.recovery.FileTransfer;
+import io.spillway.cluster.directory.engine.recovery.ForcedQuorum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,9 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.recovery.DirectoryService;
+import io.spillway.cluster.directory.engine.placement.GroupBalancer;
+import io.spillway.cluster.directory.engine.placement.NodeAdmission;
+import io.spillway.cluster.directory.engine.recovery.OtherMembers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -1,5 +1,9 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.replica.DirectoryDiskSpace;
+import io.spillway.cluster.directory.engine.replica.FileWorkers;
+import io.spillway.cluster.directory.engine.replica.GroupApplier;
+import io.spillway.cluster.directory.engine.replica.GroupFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;

@@ -1,5 +1,8 @@
 package io.spillway.cluster.directory.engine;
 
+import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
+import io.spillway.cluster.directory.engine.routing.DirectoryRouter;
+import io.spillway.cluster.directory.engine.recovery.Format23Copy;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,0 +1,148 @@
+package io.spillway.cluster.directory.container.backup;
+
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.Transaction;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.sqlite.Database;
+
+/**
+ * Lists the keys of changed rows, for incremental backups. Triggers append to it on every member, so any leader can continue a chain.
+ *
+ * <p>A backup's <i>mark</i> is the file's log time in it, which never goes back and survives a move to another group. Each entry has the
+ * log time before its transaction, so all that a backup lacks has at least its mark. Entries are removed only from the front: the journal
+ * covers a mark while its first entry is older. A migration that adds tables has to drop the triggers and empty the journal.
+ */
+public final class BackupJournal {
+    public static final String SCHEMA = """
+            CREATE TABLE journal (
+              id INTEGER PRIMARY KEY, time INTEGER NOT NULL, tbl TEXT NOT NULL, k1 ANY, k2 ANY, k3 ANY) STRICT""";
+
+    /** An object has about this many rows. With more journal entries per object, a full backup is cheaper. */
+    private static final long ENTRIES_PER_OBJECT = 4;
+    private static final long SPARE_ENTRIES = 100_000;
+    /** This exceeds the entries that a second of writes adds, and takes a few milliseconds to delete. */
+    private static final long TRIM_BATCH_SIZE = 100_000;
+    /** Emptying the whole table frees pages without visiting their rows. Later trims remove a longer journal. */
+    private static final long MAX_ENTRIES_TO_TRUNCATE = 20 * TRIM_BATCH_SIZE;
+    /** A journal with fewer entries takes less than a MiB, and is not worth stopping. */
+    private static final long MIN_ENTRIES_TO_STOP = 15_000;
+
+    /** The table name in the last entry of a journal whose triggers are gone. */
+    private static final String STOPPED = "-";
+
+    private static final List<String> TABLES_OF_LEVEL_24 = List.of("attributes", "body", "brake", "carried", "cohort",
+            "divergent", "epoch", "expired", "expiry", "file_time", "fill", "follower", "former", "garbage", "handoff",
+            "intent", "late", "lifecycle", "metachunk", "notification", "pack", "part", "proof", "renamed", "review",
+            "setting", "stream", "tag", "upload", "version", "write");
+
+    private BackupJournal() {}
+
+    /** Returns the statements by which a migration stops the journal, whose triggers know none of its tables. */
+    public static List<String> stop(String... tablesSinceLevel24) {
+        Stream<String> drops = Stream.concat(TABLES_OF_LEVEL_24.stream(), Stream.of(tablesSinceLevel24))
+                .flatMap(table -> Stream.of("insert", "delete", "update", "rekey")
+                        .map(event -> "DROP TRIGGER IF EXISTS journal_" + table + "_" + event));
+        return Stream.concat(drops, Stream.of("INSERT INTO journal SELECT NULL, log_time, '" + STOPPED
+                + "', 0, 0, 0 FROM container WHERE EXISTS (SELECT 1 FROM journal)")).toList();
+    }
+
+    static boolean isActive(Database file) {
+        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) && isRunning(file);
+    }
+
+    static boolean isRunning(Database file) {
+        return file.one("SELECT tbl FROM journal ORDER BY id DESC LIMIT 1", row -> !row.text(1).equals(STOPPED))
+                .orElse(false);
+    }
+
+    public static Outcome start(Transaction tx) {
+        Database file = tx.file();
+        if (!isActive(file)) {
+            // After a stop, it must cover no earlier mark, and reuse no id.
+            long last = lastId(file);
+            file.update("DELETE FROM journal");
+            file.update("INSERT INTO journal VALUES (?,?,'',0,0,0)", last + 1, last == 0 ? -1 : tx.now() - 1);
+            ContainerSnapshot.tables(file).stream().filter(table -> !table.name().equals("container"))
+                    .flatMap(table -> table.triggers("journal",
+                            "INSERT INTO journal VALUES (NULL,(SELECT log_time FROM container),%s)").stream())
+                    .forEach(trigger -> file.execute("CREATE TRIGGER " + trigger));
+        }
+        return new Outcome.Done();
+    }
+
+    /** Removes entries that no chain needs, or that exceed the bound. Stops a full journal that no backup can continue from. */
+    public static void trim(Transaction tx) {
+        Database file = tx.file();
+        long last = tx.header().level.isAtLeast(FormatLevel.V24) ? lastId(file) : 0;
+        if (last > 0) {
+            long needed = Backups.oldestMark(tx.header()).flatMap(mark -> lastBefore(file, mark)).orElse(0L);
+            boolean running = isRunning(file);
+            long bound = running ? last - ENTRIES_PER_OBJECT * tx.header().objects - SPARE_ENTRIES : last;
+            if (running && bound > firstId(file)
+                    && Backups.recorded(tx.header()).stream().flatMap(backup -> backup.marks().stream())
+                            .max(Long::compare).flatMap(mark -> lastBefore(file, mark)).isEmpty()) {
+                stopAfter(tx, last);
+            }
+            file.update("DELETE FROM journal WHERE id<?",
+                    Math.min(Math.max(needed, bound), firstId(file) + TRIM_BATCH_SIZE));
+        }
+    }
+
+    /**
+    * Stops the journal when the last move of a run has rewritten much of the bucket. An increment would then be nearly as
+    * large as a full backup, and the entries would take a quarter of the file until the chain ends.
+    */
+    public static void stopIfOutgrown(Transaction tx) {
+        if (tx.header().level.isAtLeast(FormatLevel.V26) && tx.header().openIntents == 0
+                && ProtectionRow.of(tx).target() == null && isRunning(tx.file())) {
+            long last = lastId(tx.file());
+            long entries = last - firstId(tx.file());
+            if (entries > Math.max(MIN_ENTRIES_TO_STOP, ENTRIES_PER_OBJECT / 2 * tx.header().objects)) {
+                if (entries <= MAX_ENTRIES_TO_TRUNCATE) {
+                    tx.file().update("DELETE FROM journal");
+                }
+                stopAfter(tx, last);
+            }
+        }
+    }
+
+    private static void stopAfter(Transaction tx, long last) {
+        tx.file()
+                .all("SELECT name FROM sqlite_schema WHERE type='trigger' AND name GLOB 'journal_*'",
+                        row -> row.text(1))
+                .forEach(trigger -> tx.file().execute("DROP TRIGGER main." + trigger));
+        tx.file().update("INSERT INTO journal VALUES (?,?,?,0,0,0)", last + 1, tx.now(), STOPPED);
+    }
+
+    /** The last entry that is older than the mark; empty if the journal does not cover it. Ids have no gaps. */
+    static Optional<Long> lastBefore(Database file, long mark) {
+        Optional<Long> found = Optional.empty();
+        long low = firstId(file);
+        long high = lastId(file);
+        while (low <= high) {
+            // The first entry decides whether the mark is covered.
+            long middle = found.isEmpty() ? low : (low + high) >>> 1;
+            if (file.one("SELECT time FROM journal WHERE id=?", row -> row.number(1) < mark, middle).orElse(false)) {
+                found = Optional.of(middle);
+                low = middle + 1;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return found;
+    }
+
+    static long firstId(Database file) {
+        return file.one("SELECT min(id) FROM journal", row -> row.number(1)).orElseThrow();
+    }
+
+    static long lastId(Database file) {
+        return file.one("SELECT max(id) FROM journal", row -> row.number(1)).orElseThrow();
+    }
+}

@@ -1,0 +1,107 @@
+package io.spillway.cluster.directory.container.backup;
+
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.transition.ContainerBackups;
+import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.UpkeepCommand.RecordBackup;
+import io.spillway.cluster.directory.command.Cbor;
+
+/**
+ * Tracks the newest backup in each target, in the container's header. The caller that replaces a backup deletes the old
+ * one from its target.
+ */
+public final class Backups {
+    private static final int PAGE_SIZE = 500;
+
+    private Backups() {}
+
+    /**
+     * A backup in a target.
+     *
+     * @param sequence of the last change that it holds
+     * @param owed backups that are due because chunks have moved, which is no change of an object
+     */
+    record Recorded(RemoteObject object, long sequence, Optional<Integer> owed,
+            Optional<ContainerBackups.Chain> chain) {}
+
+    /** Chunk files were replaced. Two backups are due, since the next to be recorded may have been copied already. */
+    public static void markOutdated(Header header) {
+        if (header.backup != null && header.level.isAtLeast(FormatLevel.V24)) {
+            header.backup = Cbor.encodeList(
+                    of(header).stream()
+                            .map(each -> new Recorded(each.object, each.sequence, Optional.of(2), each.chain)).toList(),
+                    Recorded.class);
+        }
+    }
+
+    static List<Recorded> of(Header header) {
+        byte[] stored = header.backup;
+        return stored == null ? List.of() : Cbor.decodeList(stored, Recorded.class);
+    }
+
+    public static Outcome record(Transaction tx, RecordBackup command) {
+        store(tx.header(), command.backup(), command.sequence(), command.chain());
+        return new Outcome.Done();
+    }
+
+    /** A restored file has no journal, so it continues no chain. */
+    static void recordRestore(Header header, RemoteObject backup) {
+        header.backup = Cbor.encodeList(
+                of(header).stream().map(each -> new Recorded(each.object, each.sequence, each.owed, Optional.empty()))
+                        .toList(),
+                Recorded.class);
+        store(header, backup, header.lastChange, Optional.empty());
+    }
+
+    static Optional<Long> oldestMark(Header header) {
+        return of(header).stream().flatMap(each -> each.chain.stream()).flatMap(chain -> chain.marks().stream())
+                .min(Long::compare);
+    }
+
+    private static void store(Header header, RemoteObject backup, long sequence,
+            Optional<ContainerBackups.Chain> chain) {
+        List<Recorded> all = new ArrayList<>(of(header));
+        Optional<Recorded> former = all.stream()
+                .filter(each -> each.object().fingerprint().equals(backup.fingerprint())).findFirst();
+        former.ifPresent(all::remove);
+        all.add(new Recorded(backup, sequence,
+                former.flatMap(Recorded::owed).map(owed -> owed - 1).filter(owed -> owed > 0), chain));
+        header.backup = Cbor.encodeList(all, Recorded.class);
+        header.backupSequence = Math.max(header.backupSequence, sequence);
+    }
+
+    /** Schedules the backups of a deleted container for deletion, since no newer backup will replace them. */
+    public static void scheduleDeletion(Transaction tx, long grace) {
+        long due = Math.max(grace, tx.now() + ProtectionRow.of(tx).retentionAt(tx.safeTime()));
+        of(tx.header()).forEach(each -> GarbageTable.noteUnsharedObject(tx, each.object(), due));
+        tx.header().backup = null;
+    }
+
+    /**
+     * Cancels the garbage notes of {@link #scheduleDeletion} for a reopened container, because they would delete its next backups
+     * too.
+     */
+    public static void cancelDeletion(Transaction tx) {
+        for (List<GarbageNote> page = GarbageTable.listAfter(tx.file(), 0, PAGE_SIZE); !page.isEmpty(); page = GarbageTable
+                .listAfter(tx.file(), page.getLast().id(), PAGE_SIZE)) {
+            page.stream().filter(note -> note instanceof GarbageNote.RemoteBytes bytes
+                    && bytes.remote().key().contains("/backups/" + tx.header().ref + "/"))
+                    .forEach(note -> GarbageTable.deleteNote(tx, note.id()));
+        }
+    }
+
+    public static List<ContainerBackups.Recorded> recorded(Header header) {
+        return of(header).stream().map(each -> new ContainerBackups.Recorded(each.object(), each.sequence(),
+                each.sequence() == header.lastChange && each.owed().isEmpty(), each.chain())).toList();
+    }
+}

@@ -1,0 +1,112 @@
+package io.spillway.cluster.directory.container.backup;
+
+import io.spillway.cluster.directory.container.history.HistoryBatches;
+import io.spillway.cluster.directory.container.history.HistoryLog;
+import io.spillway.cluster.directory.container.history.KeyAsOf;
+import io.spillway.cluster.directory.container.history.ProtectionRow;
+import io.spillway.cluster.directory.container.history.Rollbacks;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.history.UnprotectedTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.history.ProtectionQueue.Standing;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.restore.RebuildResult;
+import io.spillway.cluster.directory.container.version.VersionRow.Placement;
+import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
+
+/**
+ * Makes the most of a restored file that names writes whose data never reached the target. A key whose current version is lost returns to
+ * its last readable one. A key that was deleted after such a write comes back, because the two may have been a move. A lost key without
+ * an earlier version stays, so that it is listed as lost.
+ */
+final class Fallback {
+    /** How long a version is retained if its volumes are missing at a restore, in case they return. */
+    private static final long MISSING_VOLUME_GRACE_MILLIS = Duration.ofDays(30).toMillis();
+    /** A delete this shortly before a write to its key counts as a part of the overwrite. */
+    private static final long OVERWRITE_WINDOW_MILLIS = Duration.ofMinutes(10).toMillis();
+    private static final int PAGE_SIZE = 500;
+
+    private final Transaction tx;
+    private final AvailableVolumes volumes;
+
+    private Fallback(Transaction tx, AvailableVolumes volumes) {
+        this.tx = tx;
+        this.volumes = volumes;
+    }
+
+    /**
+     * Applies the fallback, and returns how far the bucket is complete.
+     *
+     * @param made when the backup was made
+     * @param now the time of the restore
+     */
+    static Optional<RebuildResult.Protected> apply(Transaction restore, AvailableVolumes volumes, Instant made,
+            Instant now) {
+        Transaction tx = restore.withOrigin(HistoryLog.ROLLBACK);
+        ProtectionRow protection = ProtectionRow.of(tx);
+        if (protection.target() == null) {
+            return Optional.empty();
+        }
+        // A backup that a fast clock has dated proves only the changes that were logged before that clock went wrong.
+        long covered = made.isAfter(now)
+                ? HistoryLog.lastTimeUpTo(tx.file(), now.toEpochMilli())
+                        .orElse(protection.since() <= now.toEpochMilli() ? protection.since() : 0)
+                : made.toEpochMilli();
+        long point = Math.min(covered, UnprotectedTable.oldestWaitingTime(tx.file()).orElse(Long.MAX_VALUE) - 1);
+        protection.withRecoveryPoint(null, null).store(tx);
+        var fallback = new Fallback(tx, volumes);
+        long first = fallback.markLost();
+        long keys = 0;
+        for (ObjectKey key : HistoryLog.keysSince(tx.file(), first)) {
+            keys += fallback.fallBack(key, first, protection.since()) ? 1 : 0;
+        }
+        HistoryBatches.markMissingBatches(tx, volumes);
+        return Optional.of(new RebuildResult.Protected(
+                Optional.of(Instant.ofEpochMilli(point)).filter(_ -> point > 0 && protection.seed() == null), keys));
+    }
+
+    private boolean isLost(VersionRow row) {
+        return row.value().placement() == Placement.LOCAL && ContainerRestore.isLost(tx.file(), row.rawId(), volumes);
+    }
+
+    /** Returns the time of the first write that is lost, apart from those before the protection. */
+    private long markLost() {
+        long first = Long.MAX_VALUE;
+        List<UnprotectedTable.Entry> page = UnprotectedTable.page(tx.file(), Standing.WAITING, 0, new byte[0], PAGE_SIZE);
+        while (!page.isEmpty()) {
+            for (UnprotectedTable.Entry entry : page) {
+                if (entry.row(tx.file()).filter(this::isLost).isPresent()) {
+                    entry.store(tx, "REPLACE", Standing.LOST);
+                    first = entry.time() > 0 ? Math.min(first, entry.time()) : first;
+                }
+            }
+            page = UnprotectedTable.page(tx.file(), Standing.WAITING, page.getLast().time(), page.getLast().version(),
+                    PAGE_SIZE);
+        }
+        return first;
+    }
+
+    private boolean fallBack(ObjectKey key, long first, long since) {
+        Optional<VersionRow> current = VersionTable.findRow(tx.file(), key, null);
+        if (current.isPresent() && !isLost(current.get())) {
+            return false;
+        }
+        long from = Math.max(since, first - 1 - (current.isPresent() ? OVERWRITE_WINDOW_MILLIS : 0));
+        Optional<KeyAsOf> earlier = HistoryLog.after(tx.file(), key.utf8(), from).reversed().stream()
+                .map(event -> event.time() - 1).distinct().map(moment -> KeyAsOf.of(tx.file(), key, moment, true))
+                .filter(state -> state.object().filter(row -> !isLost(row)).isPresent()).findFirst()
+                // It takes no version away from another key, and hides no locked one.
+                .filter(state -> !state.gone()
+                        && state.missing().stream().allMatch(row -> row.table() instanceof RowTable.Expired)
+                        && state.extra().stream().noneMatch(row -> row.value().lock().isInForce(tx)));
+        earlier.ifPresent(state -> Rollbacks.rollBack(tx, state, VersionId.NULL, MISSING_VOLUME_GRACE_MILLIS));
+        return earlier.isPresent();
+    }
+}

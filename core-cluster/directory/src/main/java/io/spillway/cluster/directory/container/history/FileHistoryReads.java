@@ -1,0 +1,178 @@
+package io.spillway.cluster.directory.container.history;
+
+import io.spillway.cluster.directory.container.policy.CandidatePage;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.FileReads;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.History.Action;
+import io.spillway.cluster.api.history.History.Step;
+import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.api.history.ProtectionQueue.Standing;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.directory.ClockFault;
+import io.spillway.cluster.directory.sqlite.DamagedRowException;
+import io.spillway.cluster.directory.sqlite.Database;
+
+/** The part of {@link FileReads} that is about the history. A file below level 25 has none, but may have versions. */
+public abstract class FileHistoryReads implements HistoryReads {
+    private static final int MAX_KEYS_PER_PAGE = 1000;
+    private static final int KEY_FETCH_SIZE = 50;
+
+    private final Database file;
+
+    public FileHistoryReads(Database file) {
+        this.file = file;
+    }
+
+    private boolean hasTables() {
+        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25);
+    }
+
+    @Override
+    public History.State historyState(long passed) {
+        Header header = Header.load(file);
+        ProtectionRow row = ProtectionRow.load(file, header);
+        boolean writing = header.state != Header.State.FOLLOWING;
+        return new History.State(Duration.ofMillis(row.keep()),
+                Optional.of(Instant.ofEpochMilli(row.since())).filter(_ -> writing && row.retentionAt(passed) > 0),
+                Optional.ofNullable(row.target()), header.versioning != Versioning.OFF, writing, header.current,
+                header.lastChange, (writing ? row : ProtectionRow.NONE).progress(file));
+    }
+
+    @Override
+    public History.Totals historyTotals() {
+        var none = new History.Amount(0, 0);
+        return !hasTables()
+                ? new History.Totals(none, none, none, none, none)
+                : new History.Totals(HistoryBatches.total(file, "true"), HistoryBatches.total(file, "released=0"),
+                        UnprotectedTable.total(file, Standing.WAITING), UnprotectedTable.total(file, Standing.HELD),
+                        UnprotectedTable.total(file, Standing.LOST));
+    }
+
+    @Override
+    public History.Steps differences(Instant moment, String prefix, Optional<ObjectKey> after, long now, long passed) {
+        boolean logged = historyState(passed).covers(moment);
+        byte[] low = Ids.utf8(prefix);
+        List<byte[]> keys = KeyAsOf.keys(file, logged ? List.of("history") : tables(),
+                after.map(key -> Ids.successor(key.utf8())).orElse(low), Ids.prefixEnd(low).orElse(KeyRange.AFTER_ALL_KEYS),
+                History.MAX_KEYS);
+        var time = new Transaction(file, Header.load(file), now, passed, now, Origin.APPLIANCE);
+        List<Step> steps = new ArrayList<>();
+        for (byte[] key : keys) {
+            KeyAsOf state = KeyAsOf.of(file, Ids.key(key), moment.toEpochMilli(), logged);
+            state.action(row -> row.value().lock().isInForce(time))
+                    .map(action -> logged ? action : VersionGaps.guardRemoval(time, state, action, moment.toEpochMilli()))
+                    .map(state::step).ifPresent(steps::add);
+        }
+        return new History.Steps(steps,
+                keys.size() < History.MAX_KEYS ? Optional.empty() : Optional.of(Ids.key(keys.getLast())));
+    }
+
+    private List<String> tables() {
+        return hasTables()
+                ? List.of("history", "version", "former", "expired")
+                : List.of("version", "former", "expired");
+    }
+
+    @Override
+    public History.Listing listAsOf(Instant moment, String folder, String after, long passed) {
+        boolean logged = historyState(passed).covers(moment);
+        byte[] high = Ids.prefixEnd(Ids.utf8(folder)).orElse(KeyRange.AFTER_ALL_KEYS);
+        List<History.Entry> entries = new ArrayList<>();
+        String last = after;
+        for (int looked = 0; looked < MAX_KEYS_PER_PAGE;) {
+            byte[] low = last.isEmpty()
+                    ? Ids.utf8(folder)
+                    : isSubfolder(folder, last) ? Ids.prefixEnd(Ids.utf8(last)).orElse(high) : Ids.successor(Ids.utf8(last));
+            List<byte[]> keys = KeyAsOf.keys(file, tables(), low, high, KEY_FETCH_SIZE);
+            if (keys.isEmpty()) {
+                return new History.Listing(entries, Optional.empty());
+            }
+            for (byte[] utf8 : keys) {
+                looked++;
+                KeyAsOf state = KeyAsOf.of(file, Ids.key(utf8), moment.toEpochMilli(), logged);
+                String key = state.key().value();
+                int slash = key.indexOf('/', folder.length());
+                if (state.object().isPresent() && slash >= 0) {
+                    last = key.substring(0, slash + 1);
+                    entries.add(new History.Entry(last, Optional.empty(), Optional.empty(),
+                            logged && HistoryLog.hasEventsUnder(file, Ids.utf8(last), moment.toEpochMilli())));
+                    break;
+                }
+                // A folder's marker object that did not exist must not hide the folder from the next look.
+                last = isSubfolder(folder, key) ? key + "\0" : key;
+                state.object().ifPresent(row -> entries.add(new History.Entry(key, Optional.of(state.generation(row)),
+                        Optional.of(
+                                state.edit().map(edit -> Instant.ofEpochMilli(edit.modified())).orElse(row.modified())),
+                        state.action(_ -> false).filter(action -> action != Action.VERSIONS).isPresent())));
+            }
+        }
+        return new History.Listing(entries, Optional.of(last));
+    }
+
+    private static boolean isSubfolder(String folder, String key) {
+        return key.indexOf('/', folder.length()) == key.length() - 1 && key.length() > folder.length();
+    }
+
+    @Override
+    public List<History.Activity> activity(Instant from, Duration step) {
+        return hasTables() ? HistoryActivity.byPeriod(file, from, step) : List.of();
+    }
+
+    @Override
+    public History.Waves waves() {
+        return HistoryActivity.waves(file);
+    }
+
+    @Override
+    public boolean isHistoryAhead(long time) {
+        Header header = Header.load(file);
+        return header.state != Header.State.FOLLOWING
+                && HistoryClock.isAhead(file, ProtectionRow.load(file, header), time);
+    }
+
+    @Override
+    public List<ClockFault> clockFaults() {
+        return HistoryClock.faults(file);
+    }
+
+    @Override
+    public History.Changed changedByRollback(String job, long position) {
+        return Rollbacks.changedBy(file, job, position);
+    }
+
+    @Override
+    public List<ProtectionQueue.Queued> unprotected(Standing standing, Instant from, Optional<VersionId> after,
+            int limit) {
+        return UnprotectedTable
+                .page(file, standing, from.toEpochMilli(), after.map(Ids::raw).orElse(new byte[0]), limit).stream()
+                .map(entry -> {
+                    VersionRow row = entry.row(file).orElseThrow(() -> new DamagedRowException(
+                            file.file() + " is damaged: a version that waits for its copy is missing"));
+                    return new ProtectionQueue.Queued(
+                            CandidatePage.candidate(file, row, IntentTable.hasOpen(file, row.version())),
+                            Instant.ofEpochMilli(entry.time()));
+                }).toList();
+    }
+
+    @Override
+    public Optional<ProtectionQueue.Batch> unreleased(Instant before) {
+        return HistoryBatches.unreleased(file, before);
+    }
+}

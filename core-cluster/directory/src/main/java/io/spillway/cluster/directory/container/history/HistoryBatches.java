@@ -1,0 +1,284 @@
+package io.spillway.cluster.directory.container.history;
+
+import io.spillway.cluster.directory.container.backup.AvailableVolumes;
+import io.spillway.cluster.directory.container.policy.CandidatePage;
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.policy.ExpiryBrake;
+import io.spillway.cluster.directory.container.location.GarbageTable;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.site.ReplicatedHistory;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.api.transition.GarbageNote;
+import io.spillway.cluster.directory.ClockFault;
+import io.spillway.cluster.directory.ContainerCommand.Graces;
+import io.spillway.cluster.directory.HistoryCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.SectionHistory;
+import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.Row;
+
+/**
+ * Versions that clients have overwritten or deleted. They are stored in {@link ExpiredTable}, in batches with one
+ * garbage note each. Unlike batches expired by rules, they have no row in {@code expiry}, so the expiry brake and
+ * undelete ignore them.
+ */
+public final class HistoryBatches {
+    public static final String SCHEMA = """
+            CREATE TABLE history_batch (
+              id INTEGER PRIMARY KEY, opened INTEGER NOT NULL, last INTEGER NOT NULL, until INTEGER NOT NULL,
+              versions INTEGER NOT NULL, bytes INTEGER NOT NULL, released INTEGER NOT NULL, crc INTEGER NOT NULL) STRICT""";
+    /** The longest that a batch outlives its retention while the writes that replaced it lack a protection copy. */
+    static final long MAX_DELAY = Duration.ofDays(7).toMillis();
+    /** One command deletes a batch of this size in some tens of milliseconds. */
+    private static final int MAX_VERSIONS = 256;
+    private static final long BATCH_WINDOW_MILLIS = Duration.ofMinutes(1).toMillis();
+    private static final long RETRY_MILLIS = Duration.ofMinutes(10).toMillis();
+    private static final int MAX_BATCHES_PER_PURGE = 500;
+    /** The cut-off time of a replicated purge that is still in progress at this site. */
+    private static final HistoryNotes<Long> PURGING = new HistoryNotes<>("purging", Long.class);
+
+    private HistoryBatches() {}
+
+    /** The location of a batch's data, stored by ordinal in the column {@code released}. */
+    private enum BatchLocation {
+        LOCAL, RELEASED,
+        /** The batch's volumes were missing at a restore, and its rows have yet to be released. */
+        LEFT_BEHIND
+    }
+
+    private record Batch(long id, long opened, long last, long until, long versions, long bytes, BatchLocation place) {
+        static Batch read(Row row) throws SQLException {
+            row.startChecksum();
+            var batch = new Batch(row.number(1), row.number(2), row.number(3), row.number(4), row.number(5),
+                    row.number(6),
+                    BatchLocation.values()[row.integer(7)]);
+            row.verifyChecksum("history_batch", 8);
+            return batch;
+        }
+
+        Batch plus(long time, int rows, long size) {
+            return new Batch(id, opened, Math.max(last, time), until, versions + rows, bytes + rows * size, place);
+        }
+
+        Batch withLocation(BatchLocation other) {
+            return new Batch(id, opened, last, until, versions, bytes, other);
+        }
+
+        void store(Transaction tx) {
+            tx.file().updateChecked("REPLACE INTO history_batch VALUES (?,?,?,?,?,?,?,?)", id, opened, last, until,
+                    versions,
+                    bytes, place.ordinal());
+        }
+    }
+
+    private static Optional<Batch> find(Transaction tx, long id) {
+        return ProtectionRow.of(tx).exists()
+                ? tx.file().one("SELECT * FROM history_batch WHERE id=?", Batch::read, id)
+                : Optional.empty();
+    }
+
+    /** Moves a version into the history or, if the bucket has none, deletes it permanently. */
+    public static void retire(Transaction tx, VersionRow version, Graces graces) {
+        if (ProtectionRow.isLoggingHistory(tx)) {
+            setAside(tx, version, 0);
+        } else {
+            VersionTable.remove(tx, version, graces);
+        }
+    }
+
+    /** Logs that a version was overwritten, and retires it. */
+    public static void retireOverwritten(Transaction tx, VersionRow version, Graces graces) {
+        HistoryLog.logOverwrite(tx, version);
+        retire(tx, version, graces);
+    }
+
+    /**
+     * Moves a version into the history.
+     *
+     * @param minRetentionMillis the minimum retention in milliseconds, even if the history is shorter
+     */
+    public static void setAside(Transaction tx, VersionRow version, long minRetentionMillis) {
+        setAside(tx, version, minRetentionMillis, tx.commitTime());
+    }
+
+    /** Sets a version aside as of the primary's last event, so that a purge there ends it here too. */
+    public static void setAsideReplica(Transaction tx, VersionRow version, SectionHistory sent) {
+        setAside(tx, version, 0, sent.latest());
+    }
+
+    private static void setAside(Transaction tx, VersionRow version, long minRetentionMillis, long now) {
+        long until = tx.now() + Math.max(minRetentionMillis, ProtectionRow.of(tx).retentionAt(tx.safeTime()));
+        Batch batch = tx.file().one("SELECT * FROM history_batch ORDER BY id DESC LIMIT 1", Batch::read)
+                .filter(open -> open.versions < MAX_VERSIONS && open.place == BatchLocation.LOCAL && open.until >= until
+                        && open.until <= until + BATCH_WINDOW_MILLIS && Math.abs(now - open.opened) <= BATCH_WINDOW_MILLIS)
+                .orElseGet(() -> new Batch(GarbageTable.noteExpired(tx, until + BATCH_WINDOW_MILLIS), now, now, until + BATCH_WINDOW_MILLIS,
+                        0, 0, BatchLocation.LOCAL));
+        batch.plus(now, 1, version.size()).store(tx);
+        version.delete(tx);
+        version.inTable(new RowTable.Expired(batch.id, RowTable.Kind.VERSION)).insert(tx);
+    }
+
+    /** Subtracts a version that was restored from its batch's totals. */
+    public static void subtractVersion(Transaction tx, long id, long size) {
+        find(tx, id).ifPresent(batch -> batch.plus(0, -1, size).store(tx));
+    }
+
+    /**
+     * Returns whether a due batch is retained, because the history was lengthened or a restore would fall back to its
+     * versions. A rule's batch joins the history if that is longer than the undelete period.
+     */
+    public static boolean retainIfNeeded(Transaction tx, long id) {
+        ProtectionRow protection = ProtectionRow.of(tx);
+        long keep = protection.retentionAt(tx.safeTime());
+        Optional<Batch> found = find(tx, id).or(() -> keep > 0 ? adoptRuleBatch(tx, id, protection.since()) : Optional.empty());
+        if (found.isEmpty()) {
+            continuePurge(tx, 1);
+            return false;
+        }
+        Batch batch = found.get();
+        boolean isAwaited = UnprotectedTable.oldestWaitingTime(tx.file()).filter(time -> time > 0 && time <= batch.last)
+                .isPresent();
+        boolean isNeeded = isAwaited && tx.header().state == Header.State.OPEN && tx.safeTime() < batch.until + MAX_DELAY;
+        long left = Math.max(batch.last + keep - tx.safeTime(), isNeeded ? RETRY_MILLIS : 0);
+        if (left > 0) {
+            batch.store(tx);
+            GarbageTable.postpone(tx, new GarbageNote.ExpiredVersions(id, Instant.ofEpochMilli(tx.now() + left)));
+            return true;
+        }
+        tx.file().update("DELETE FROM history_batch WHERE id=?", id);
+        // Versions set aside by a rollback outlive a short history, so the rollback can still be undone for unchanged
+        // keys.
+        if (isAwaited || tx.file().one("SELECT 1 FROM history_batch WHERE id<? AND until>? LIMIT 1", _ -> true, id,
+                Math.max(batch.until, tx.now()) + RETRY_MILLIS).isEmpty()) {
+            protection.withStart(batch.last).store(tx);
+        }
+        return false;
+    }
+
+    private static Optional<Batch> adoptRuleBatch(Transaction tx, long id, long since) {
+        Optional<Batch> adopted = tx.file().one(
+                """
+                        SELECT e.time, e.until, count(v.size), coalesce(sum(v.size),0) FROM expiry e
+                        LEFT JOIN expired v ON v.batch=e.id AND v.marked<>1 WHERE e.id=? AND e.time>? AND NOT (e.%s) GROUP BY e.id"""
+                        .formatted(ExpiryBrake.IS_DIVERGENT),
+                row -> new Batch(id, row.number(1), row.number(1), row.number(2), row.number(3), row.number(4),
+                        BatchLocation.LOCAL),
+                id, since);
+        adopted.ifPresent(_ -> ExpiryBrake.deleteBatch(tx, id));
+        return adopted;
+    }
+
+    public static Outcome purge(Transaction tx, HistoryCommand.PurgeHistory command) {
+        long before = Math.min(command.before().toEpochMilli(), tx.commitTime());
+        int ended = expireBefore(tx, before, MAX_BATCHES_PER_PURGE);
+        if (ended > 0 && HistoryNotes.exist(tx)) {
+            // A secondary's positions are the primary's, so it must not count a change of its own.
+            if (tx.header().state == Header.State.OPEN) {
+                ReplicatedHistory.notePurge(tx, before);
+                tx.recordSettings();
+            }
+        } else if (ended > 0 && tx.header().isInUse()) {
+            tx.recordSettings();
+        }
+        return new Outcome.Moved(ended + HistoryLog.trim(tx));
+    }
+
+    /** Begins a purge that the primary site has made. The removal of each ended batch then ends another one. */
+    public static void purgeReplica(Transaction tx, long before) {
+        PURGING.put(tx, 0, Math.max(before, PURGING.find(tx.file(), 0).orElse(before)));
+        continuePurge(tx, MAX_BATCHES_PER_PURGE);
+    }
+
+    private static void continuePurge(Transaction tx, int batches) {
+        if (HistoryNotes.exist(tx)
+                && PURGING.find(tx.file(), 0).filter(before -> expireBefore(tx, before, batches) < batches).isPresent()) {
+            PURGING.removeFrom(tx, 0);
+        }
+    }
+
+    /** Hands the batches up to a time to the collector, and returns their number. */
+    private static int expireBefore(Transaction tx, long before, int limit) {
+        ProtectionRow.of(tx).withStart(before).store(tx);
+        List<Long> ended = tx.file().all("SELECT id FROM history_batch WHERE last<=? ORDER BY id LIMIT ?",
+                row -> row.number(1), before, limit);
+        for (long id : ended) {
+            tx.file().update("DELETE FROM history_batch WHERE id=?", id);
+            GarbageTable.makeDue(tx, new GarbageNote.ExpiredVersions(id, tx.instant()));
+        }
+        return ended.size();
+    }
+
+    static void correctTimes(Transaction tx, ClockFault fault) {
+        for (Batch batch : tx.file().all("SELECT * FROM history_batch WHERE last>=?", Batch::read, fault.wrongFrom())) {
+            new Batch(batch.id, fault.correct(batch.opened), fault.correct(batch.last), batch.until, batch.versions,
+                    batch.bytes, batch.place).store(tx);
+        }
+    }
+
+    /** Whether a version went into the history before a time, and did not come there by a rule. */
+    public static boolean wasSetAsideBefore(Database file, VersionRow version, long time) {
+        return version.value().placement() == VersionRow.Placement.LOCAL
+                && version.table() instanceof RowTable.Expired(long batch, var _)
+                && ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V25)
+                && file.one("SELECT 1 FROM history_batch WHERE id=? AND opened<?", _ -> true, batch, time).isPresent();
+    }
+
+    static Optional<Long> oldest(Database file) {
+        return file.one("SELECT opened FROM history_batch ORDER BY id LIMIT 1", row -> row.number(1));
+    }
+
+    static Optional<ProtectionQueue.Batch> unreleased(Database file, Instant before) {
+        return file.one("""
+                SELECT id FROM history_batch b WHERE released<>1 AND last<? AND NOT EXISTS (SELECT 1 FROM expired v
+                JOIN unprotected u ON u.version=v.version WHERE v.batch=b.id AND u.standing=0) ORDER BY id LIMIT 1""",
+                row -> row.number(1), before.toEpochMilli())
+                .map(id -> new ProtectionQueue.Batch(id, ExpiredTable.ofBatch(file, id).stream()
+                        .filter(row -> !row.isMarker())
+                        .map(row -> CandidatePage.candidate(file, row, IntentTable.hasOpen(file, row.version())))
+                        .toList()));
+    }
+
+    public static Outcome markReleased(Transaction tx, long id) {
+        find(tx, id).ifPresent(
+                batch -> batch.withLocation(BatchLocation.RELEASED).store(tx));
+        return new Outcome.Done();
+    }
+
+    /**
+     * Marks the batches whose volumes are missing after a restore. This affects only totals, so only a batch's largest
+     * version is checked.
+     */
+    public static void markMissingBatches(Transaction tx, AvailableVolumes volumes) {
+        for (Batch batch : tx.file().all("SELECT * FROM history_batch WHERE released=0", Batch::read)) {
+            if (tx.file()
+                    .one("SELECT version FROM expired WHERE batch=? ORDER BY size DESC LIMIT 1", row -> row.bytes(1),
+                            batch.id)
+                    .stream().flatMap(version -> MetachunkTable.of(tx.file(), version).stream())
+                    .anyMatch(metachunk -> volumes.isLostLocally(metachunk.location()))) {
+                batch.withLocation(BatchLocation.LEFT_BEHIND).store(tx);
+            }
+        }
+    }
+
+    static History.Amount total(Database file, String condition) {
+        return file
+                .one("SELECT coalesce(sum(versions),0), coalesce(sum(bytes),0) FROM history_batch WHERE " + condition,
+                        row -> new History.Amount(row.number(1), row.number(2)))
+                .orElseThrow();
+    }
+}

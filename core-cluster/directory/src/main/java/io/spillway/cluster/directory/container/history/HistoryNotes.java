@@ -1,0 +1,71 @@
+package io.spillway.cluster.directory.container.history;
+
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Transaction;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.Row;
+
+/**
+ * One kind of row in the table {@code history_note}, which holds what the history knows besides its events. A file
+ * below format level 26 has no notes.
+ */
+public record HistoryNotes<T>(String kind, Class<T> type) {
+    public static final String SCHEMA = """
+            CREATE TABLE history_note (
+              kind TEXT NOT NULL, id INTEGER NOT NULL, value BLOB NOT NULL, crc INTEGER NOT NULL,
+              PRIMARY KEY (kind, id)) STRICT, WITHOUT ROWID""";
+
+    public static boolean exist(Transaction tx) {
+        return tx.header().level.isAtLeast(FormatLevel.V26);
+    }
+
+    public Optional<T> find(Database file, long id) {
+        return select(file, "id=?", id).stream().findFirst();
+    }
+
+    /** Returns the note with the highest ID up to the given one. */
+    Optional<T> floor(Database file, long id) {
+        return select(file, "id<=? ORDER BY id DESC LIMIT 1", id).stream().findFirst();
+    }
+
+    List<T> all(Database file) {
+        return select(file, "id>=? ORDER BY id", Long.MIN_VALUE);
+    }
+
+    private List<T> select(Database file, String condition, long id) {
+        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V26)
+                ? file.all("SELECT * FROM history_note WHERE kind=? AND " + condition, this::read, kind, id)
+                : List.of();
+    }
+
+    private T read(Row row) throws SQLException {
+        row.startChecksum();
+        row.text(1);
+        row.number(2);
+        byte[] value = row.bytes(3);
+        row.verifyChecksum("history_note", 4);
+        return Cbor.decode(value, type);
+    }
+
+    public void put(Transaction tx, long id, T note) {
+        tx.file().updateChecked("REPLACE INTO history_note VALUES (?,?,?,?)", kind, id, Cbor.encode(note, type));
+    }
+
+    public void removeFrom(Transaction tx, long id) {
+        tx.file().update("DELETE FROM history_note WHERE kind=? AND id>=?", kind, id);
+    }
+
+    /** Removes the notes up to an ID, except the last {@code kept} of them. */
+    void trim(Transaction tx, long id, int kept) {
+        tx.file().update("""
+                DELETE FROM history_note WHERE kind=?1 AND id<=(
+                  SELECT id FROM history_note WHERE kind=?1 AND id<=?2 ORDER BY id DESC LIMIT 1 OFFSET ?3)""",
+                kind, id, kept);
+    }
+}

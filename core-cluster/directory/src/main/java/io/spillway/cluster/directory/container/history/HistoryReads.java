@@ -1,0 +1,38 @@
+package io.spillway.cluster.directory.container.history;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.ProtectionQueue;
+import io.spillway.cluster.api.history.ProtectionQueue.Standing;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.directory.ClockFault;
+
+/** The reads behind {@link History} and {@link ProtectionQueue}. Their times are the directory's, in milliseconds. */
+public interface HistoryReads {
+    History.State historyState(long passed);
+
+    History.Totals historyTotals();
+
+    History.Steps differences(Instant moment, String prefix, Optional<ObjectKey> after, long now, long passed);
+
+    History.Listing listAsOf(Instant moment, String folder, String after, long passed);
+
+    List<History.Activity> activity(Instant from, Duration step);
+
+    History.Waves waves();
+
+    boolean isHistoryAhead(long time);
+
+    List<ClockFault> clockFaults();
+
+    History.Changed changedByRollback(String job, long position);
+
+    List<ProtectionQueue.Queued> unprotected(Standing standing, Instant from, Optional<VersionId> after, int limit);
+
+    Optional<ProtectionQueue.Batch> unreleased(Instant before);
+}

@@ -1,0 +1,187 @@
+package io.spillway.cluster.directory.container.history;
+
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.policy.ExpiryBrake;
+import io.spillway.cluster.directory.container.move.IntentCommands;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.version.NoncurrentTable;
+import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.site.ReplicationCommands;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.history.History;
+import io.spillway.cluster.api.history.History.Action;
+import io.spillway.cluster.api.history.History.Step;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.Containers.Versioning;
+import io.spillway.cluster.api.transition.Expiry;
+import io.spillway.cluster.api.transition.Intent.Cause;
+import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.directory.HistoryCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.container.version.VersionRow.RowTable;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.ConstraintViolationException;
+
+/** Returns keys to what they were, by moving rows between the tables of versions. No bytes move. */
+public final class Rollbacks {
+    /** A rollback can be undone for this long, even if the history is shorter or off. */
+    private static final long UNDO_WINDOW_MILLIS = Expiry.UNDELETE_PERIOD.toMillis();
+    /** A restored version that a rule had expired is exempt from rules for this long, as after an undelete. */
+    private static final Duration EXEMPTION_PERIOD = Duration.ofDays(30);
+
+    /** This exceeds the number of rollbacks that can run at once. */
+    private static final int MAX_COUNTED_JOBS = 32;
+    /** Each job's change counts, keyed by the position at which it was planned. */
+    private static final HistoryNotes<Counted> COUNTS = new HistoryNotes<>("rollback", Counted.class);
+
+    record Counted(String job, History.Changed changed) {}
+
+    private Rollbacks() {}
+
+    static History.Changed changedBy(Database file, String job, long position) {
+        return COUNTS.find(file, position).filter(counted -> counted.job.equals(job)).map(Counted::changed)
+                .orElse(History.Changed.NONE);
+    }
+
+    private static void count(Transaction tx, HistoryCommand.RollBack command, List<Step> steps) {
+        if (!HistoryNotes.exist(tx)) {
+            HistoryActivity.count(tx, (int) steps.stream()
+                    .filter(step -> step.action() != Action.SKIPPED && step.action() != Action.GONE).count(), 0);
+        } else if (command.job().isPresent()) {
+            String job = command.job().get();
+            long position = command.position();
+            COUNTS.put(tx, position, new Counted(job, changedBy(tx.file(), job, position).plus(steps)));
+            COUNTS.trim(tx, Long.MAX_VALUE, MAX_COUNTED_JOBS);
+        }
+    }
+
+    public static Outcome apply(Transaction by, HistoryCommand.RollBack command) {
+        Transaction tx = by.withOrigin(HistoryLog.ROLLBACK);
+        long moment = command.moment().toEpochMilli();
+        ProtectionRow protection = ProtectionRow.of(tx);
+        boolean logged = protection.retentionAt(tx.safeTime()) > 0 && moment >= protection.since();
+        if (!logged && tx.header().versioning == Versioning.OFF) {
+            return new Outcome.Refused(new Refusal.ConditionFailed());
+        }
+        if (!protection.exists()) {
+            protection.withStart(0).store(tx);
+        }
+        List<Step> steps = new ArrayList<>();
+        for (HistoryCommand.RollBack.Key key : command.keys()) {
+            KeyAsOf state = KeyAsOf.of(tx.file(), key.key(), moment, logged);
+            state.action(row -> row.value().lock().isInForce(tx))
+                    .map(action -> logged || !HistoryNotes.exist(tx)
+                            ? action
+                            : VersionGaps.guardRemoval(tx, state, action, moment))
+                    .map(action -> state.position() > command.position() ? Action.SKIPPED : action)
+                    .ifPresent(action -> {
+                        if (action != Action.SKIPPED && action != Action.GONE) {
+                            List<Step> renamed = logged ? renameBack(tx, state, moment) : List.of();
+                            steps.addAll(renamed);
+                            rollBack(tx, renamed.isEmpty() ? state : KeyAsOf.of(tx.file(), key.key(), moment, true),
+                                    key.marker(), UNDO_WINDOW_MILLIS);
+                        }
+                        steps.add(state.step(action));
+                    });
+        }
+        count(tx, command, steps);
+        return new Outcome.RolledBack(steps);
+    }
+
+    public static void rollBack(Transaction tx, KeyAsOf state, VersionId marker, long keep) {
+        for (VersionRow row : state.extra()) {
+            if (!row.value().lock().isInForce(tx)) {
+                HistoryBatches.setAside(tx, row, keep);
+                // The second site follows a renamed version to its other key by this origin.
+                (Renames.find(tx.file(), row.version()).isPresent() ? withRenameOrigin(tx) : tx).recordChange(Change.Kind.DELETE,
+                        row);
+            }
+        }
+        state.missing().forEach(row -> restoreVersion(tx, state.key(), row, keep));
+        ReplicationCommands.resolveCurrent(tx, state.key());
+        Optional<VersionRow> current = VersionTable.findRow(tx.file(), state.key(), null);
+        if (state.object().isEmpty() && current.isPresent()) {
+            NoncurrentTable.toggleCurrent(tx, current.get());
+            tx.recordChange(Change.Kind.MARKER, NoncurrentTable.addDeleteMarker(tx, state.key(), marker), current);
+        } else if (current.isPresent()
+                && !current.map(VersionRow::version).equals(state.current().map(VersionRow::version))) {
+            // Mark the version as touched, so that policies evaluate it again.
+            current.get().touched(tx).update(tx);
+        }
+        state.edit().ifPresent(before -> {
+            VersionRow row = VersionTable.findRow(tx.file(), state.key(), state.object().orElseThrow().version())
+                    .orElseThrow();
+            VersionTable.restore(tx, row, before);
+            tx.recordChange(Change.Kind.ATTRIBUTES, row);
+        });
+    }
+
+    private static Transaction withRenameOrigin(Transaction tx) {
+        return tx.withOrigin(new Origin(HistoryLog.ROLLBACK.by(), Origin.Way.COPY));
+    }
+
+    private static void restoreVersion(Transaction tx, ObjectKey key, VersionRow row, long keep) {
+        if (!row.value().named()) {
+            VersionTable.findRow(tx.file(), key, VersionId.NULL).ifPresent(other -> {
+                if (other.value().lock().isInForce(tx)) {
+                    throw new ConstraintViolationException("a locked version holds the place of the null version", null);
+                }
+                HistoryBatches.setAside(tx, other, keep);
+                tx.recordChange(Change.Kind.DELETE, other);
+            });
+        }
+        VersionRow back = row.touched(tx);
+        if (row.table() instanceof RowTable.Expired(long batch, var _)) {
+            back = ExpiryBrake.isOfRule(tx.file(), batch) ? row.withExemption(tx, tx.date().plus(EXEMPTION_PERIOD)) : back;
+            ExpiredTable.removeRestoredRow(tx, row);
+            IntentTable.latest(tx.file(), row.version())
+                    .filter(intent -> intent.state() instanceof TransitionState.Committed
+                            && intent.cause().isRequest(Cause.ByRequest.HISTORY))
+                    .ifPresent(release -> IntentTable.store(tx,
+                            IntentCommands.withState(release, new TransitionState.Recalled())));
+        } else {
+            row.delete(tx);
+            withRenameOrigin(tx).recordChange(Change.Kind.DELETE, row);
+            ReplicationCommands.resolveCurrent(tx, row.key());
+        }
+        back = back.inTable(RowTable.FORMER);
+        if (row.key().equals(key)) {
+            back.insert(tx);
+        } else {
+            back = back.renamed(tx, key, tx.nextStamp());
+            Renames.insert(tx, back,
+                    Renames.find(tx.file(), row.version()).map(Renames.Keys::origin).orElse(row.key()));
+        }
+        tx.recordChange(back.isMarker() ? Change.Kind.MARKER : Change.Kind.PUT, back);
+    }
+
+    /**
+     * Gives versions that were renamed to a key their former names, which may lie outside the keys of the rollback. A name that has been
+     * taken since stays as it is.
+     */
+    private static List<Step> renameBack(Transaction tx, KeyAsOf state, long moment) {
+        List<Step> steps = new ArrayList<>();
+        for (VersionRow row : state.extra()) {
+            if (!row.value().lock().isInForce(tx) && Renames.find(tx.file(), row.version()).isPresent()) {
+                HistoryLog.keyAt(tx.file(), row, moment).map(key -> KeyAsOf.of(tx.file(), key, moment, true))
+                        .filter(former -> former.extra().isEmpty() && !former.gone() && former.object().isPresent())
+                        .ifPresent(former -> {
+                            rollBack(tx, former, VersionId.NULL, UNDO_WINDOW_MILLIS);
+                            steps.add(former.step(Action.RESTORE));
+                        });
+            }
+        }
+        return steps;
+    }
+}

@@ -1,0 +1,63 @@
+package io.spillway.cluster.directory.container.history;
+
+import io.spillway.cluster.directory.container.policy.ExpiredTable;
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import java.util.Arrays;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.history.History.Action;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.Containers.Versioning;
+
+/**
+ * Remembers when keys may have had versions of which no trace is left. A rollback that goes by versions would otherwise
+ * take such a key for a new one, and remove it. Keys share a fixed number of slots, so a collision only keeps a key.
+ */
+public final class VersionGaps {
+    private static final int SLOTS = 1 << 16;
+    private static final long ALL_KEYS = -1;
+    /** The clocks of healthy nodes differ by less than this many milliseconds. */
+    private static final long CLOCK_SKEW = 60_000;
+    private static final HistoryNotes<Gap> GAPS = new HistoryNotes<>("gap", Gap.class);
+
+    record Gap(long from, long to) {}
+
+    private VersionGaps() {}
+
+    public static void noteDestroyed(Transaction tx, VersionRow version) {
+        if (tx.header().versioning != Versioning.OFF && HistoryNotes.exist(tx) && !version.isMarker()) {
+            long slot = slot(version.key());
+            long from = version.version().writtenAt().toEpochMilli();
+            long to = ExpiredTable.timeOfExpiry(tx.file(), version).orElse(tx.commitTime());
+            Gap known = GAPS.find(tx.file(), slot).orElse(new Gap(from, to));
+            GAPS.put(tx, slot, new Gap(Math.min(from, known.from), Math.max(to, known.to)));
+        }
+    }
+
+    /** Must be called before versioning changes. While it was off, overwrites and deletes left no trace. */
+    public static void noteVersioning(Transaction tx, Versioning next) {
+        Header header = tx.header();
+        if (header.versioning == Versioning.OFF && next != Versioning.OFF && header.lastChange > 0
+                && HistoryNotes.exist(tx)) {
+            GAPS.put(tx, ALL_KEYS, new Gap(0, tx.commitTime()));
+        }
+    }
+
+    /** Turns the removal of a key into {@link Action#GONE}, unless its versions prove that it did not exist then. */
+    static Action guardRemoval(Transaction tx, KeyAsOf state, Action action, long moment) {
+        boolean unknown = action == Action.REMOVE && (Stream.of(ALL_KEYS, slot(state.key()))
+                .flatMap(slot -> GAPS.find(tx.file(), slot).stream())
+                .anyMatch(gap -> gap.from <= moment && moment < gap.to)
+                // A null version may have replaced another, and a date in the future proves nothing.
+                || state.extra().stream().anyMatch(row -> KeyAsOf.writeTime(row) > (row.value().named()
+                        ? tx.commitTime() + CLOCK_SKEW
+                        : moment)));
+        return unknown ? Action.GONE : action;
+    }
+
+    private static long slot(ObjectKey key) {
+        return Math.floorMod(Arrays.hashCode(key.utf8()), SLOTS);
+    }
+}

@@ -1,0 +1,238 @@
+package io.spillway.cluster.directory.container.location;
+
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Transaction;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.location.Redundancy;
+import io.spillway.cluster.api.name.NodeId;
+import io.spillway.cluster.api.name.StoragePolicyName;
+import io.spillway.cluster.api.name.VolumeId;
+import io.spillway.cluster.directory.ContainerRows.Copies;
+import io.spillway.cluster.directory.Holding;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.cluster.directory.sqlite.RowWrite;
+
+/**
+ * The container's reverse directory: its metachunks by volume. It is derived from their rows and written in the same transaction. Adding
+ * and removing are idempotent, so the fill of an older or restored file needs no coordination with writes.
+ */
+public final class ReverseDirectoryTable {
+    /** Marks the index as incomplete; {@code %s} is the schema. */
+    public static final String NEEDS_FILL = "REPLACE INTO %s.fill SELECT 'held', x'' WHERE EXISTS (SELECT 1 FROM main.metachunk)";
+    /** One command indexes this many metachunks, which blocks writers for a few milliseconds. */
+    private static final int BACKFILL_BATCH_SIZE = 250;
+    /** A key has two UUIDs and six one-byte numbers, followed by the policy's name. */
+    private static final int KEY_BYTES = 38;
+    private static final HexFormat HEX = HexFormat.of();
+    private static final RowWrite INSERT = RowWrite.into("INSERT OR IGNORE", "held", 3);
+    private static final RowWrite DELETE = RowWrite.delete("held", "holding owner idx");
+
+    private ReverseDirectoryTable() {}
+
+    /** Collects the additions or removals of a batch, so that each holding's totals are written once. */
+    public static final class Pending {
+        private final Map<ByteBuffer, List<Entry>> byHolding = new LinkedHashMap<>();
+        private boolean adding;
+
+        private record Entry(MetachunkTable.MetachunkRow row, Holding share) {}
+
+        private void note(Transaction tx, MetachunkTable.MetachunkRow row, Holding share, boolean adds) {
+            if (adds != adding) {
+                flush(tx);
+                adding = adds;
+            }
+            byHolding.computeIfAbsent(ByteBuffer.wrap(key(share)), _ -> new ArrayList<>()).add(new Entry(row, share));
+        }
+
+        public void flush(Transaction tx) {
+            byHolding.values().forEach(entries -> {
+                long id = findOrCreate(tx, key(entries.getFirst().share));
+                Set<Position> present = new HashSet<>(tx.file().allIn(
+                        "SELECT owner, idx FROM held WHERE holding=? AND owner IN",
+                        row -> new Position(HEX.formatHex(row.bytes(1)), row.integer(2)),
+                        entries.stream().map(entry -> entry.row.owner()).toList(), id));
+                List<Holding> changed = new ArrayList<>();
+                for (Entry entry : entries) {
+                    var position = new Position(HEX.formatHex(entry.row.owner()), entry.row.index());
+                    if (adding ? present.add(position) : present.remove(position)) {
+                        tx.file().write(adding ? INSERT : DELETE, id, entry.row.owner(), entry.row.index());
+                        changed.add(entry.share);
+                    }
+                }
+                adjustTotals(tx, id, changed, adding ? 1 : -1);
+                dropIfEmpty(tx, id);
+            });
+            byHolding.clear();
+        }
+    }
+
+    static void add(Transaction tx, MetachunkTable.MetachunkRow row) {
+        for (Holding share : shares(tx, row)) {
+            Pending pending = tx.header().pendingHoldings;
+            if (pending != null) {
+                pending.note(tx, row, share, /* adds= */ true);
+            } else {
+                long id = findOrCreate(tx, key(share));
+                adjustTotals(tx, id, List.of(share),
+                        tx.file().update("INSERT OR IGNORE INTO held VALUES (?,?,?)", id, row.owner(), row.index()));
+            }
+        }
+    }
+
+    static void remove(Transaction tx, MetachunkTable.MetachunkRow row) {
+        for (Holding share : shares(tx, row)) {
+            Pending pending = tx.header().pendingHoldings;
+            if (pending != null) {
+                pending.note(tx, row, share, /* adds= */ false);
+            } else {
+                find(tx, key(share)).ifPresent(id -> {
+                    adjustTotals(tx, id, List.of(share), -tx.file().update(
+                            "DELETE FROM held WHERE holding=? AND owner=? AND idx=?", id, row.owner(), row.index()));
+                    dropIfEmpty(tx, id);
+                });
+            }
+        }
+    }
+
+    private static long findOrCreate(Transaction tx, byte[] key) {
+        return find(tx, key).orElseGet(() -> {
+            tx.file().update("INSERT OR IGNORE INTO holding VALUES (NULL,?,0,0,0,0)", key);
+            return find(tx, key).orElse(0L);
+        });
+    }
+
+    private static void dropIfEmpty(Transaction tx, long id) {
+        tx.file().update("DELETE FROM holding WHERE id=?1 AND NOT EXISTS (SELECT 1 FROM held WHERE holding=?1)", id);
+    }
+
+    private static List<Holding> shares(Transaction tx, MetachunkTable.MetachunkRow row) {
+        return row.local() == null || !tx.header().level.isAtLeast(FormatLevel.V24)
+                ? List.of()
+                : Holding.of(row.replicas(), row.length(),
+                        Optional.ofNullable(row.policy()).map(StoragePolicyName::new));
+    }
+
+    private static Optional<Long> find(Transaction tx, byte[] key) {
+        return tx.file().one("SELECT id FROM holding WHERE key=?", row -> row.number(1), key);
+    }
+
+    private static void adjustTotals(Transaction tx, long id, List<Holding> shares, long times) {
+        long bytes = 0;
+        long metachunks = 0;
+        long objectBytes = 0;
+        for (Holding share : shares) {
+            bytes += share.bytes();
+            metachunks += share.metachunks();
+            objectBytes += share.objectBytes();
+        }
+        tx.file().update("""
+                UPDATE holding SET chunks=chunks+?, bytes=bytes+?, metachunks=metachunks+?, object_bytes=object_bytes+?
+                WHERE id=?""", times * shares.size(), times * bytes, times * metachunks, times * objectBytes, id);
+    }
+
+    private static byte[] key(Holding holding) {
+        Holding.Shape shape = holding.shape();
+        byte[] policy = shape.policy().map(StoragePolicyName::value).orElse("").getBytes(StandardCharsets.UTF_8);
+        ByteBuffer key = ByteBuffer.allocate(KEY_BYTES + policy.length);
+        for (UUID id : List.of(holding.node().value(), holding.volume().value())) {
+            key.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits());
+        }
+        for (int number : new int[]{shape.needed(), shape.files(), shape.redundancy().volumes(),
+                shape.redundancy().nodes(), shape.redundancy().crowd(), shape.cells()}) {
+            key.put((byte) number);
+        }
+        return key.put(policy).array();
+    }
+
+    private static Holding read(Row row) throws SQLException {
+        ByteBuffer key = ByteBuffer.wrap(row.bytes(2));
+        String policy = new String(key.array(), KEY_BYTES, key.limit() - KEY_BYTES, StandardCharsets.UTF_8);
+        return new Holding(row.number(1), new NodeId(new UUID(key.getLong(), key.getLong())),
+                new VolumeId(new UUID(key.getLong(), key.getLong())),
+                new Holding.Shape(key.get(), key.get(), new Redundancy(key.get(), key.get(), key.get()),
+                        Optional.of(policy).filter(name -> !name.isEmpty()).map(StoragePolicyName::new), key.get()),
+                row.number(3), row.number(4), row.number(5), row.number(6));
+    }
+
+    /** Empty while the index is missing, incomplete or unreadable. */
+    public static Optional<List<Holding>> holdings(Database file) {
+        if (!ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) || fillPosition(file).isPresent()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(file.all("SELECT * FROM holding", ReverseDirectoryTable::read));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
+            return Optional.empty();
+        }
+    }
+
+    private record Position(String owner, int index) implements Comparable<Position> {
+        @Override
+        public int compareTo(Position other) {
+            return owner.equals(other.owner) ? Integer.compare(index, other.index) : owner.compareTo(other.owner);
+        }
+    }
+
+    /** Merges the metachunks of several holdings, in order and each once. A short page is not the last; an empty one is. */
+    public static List<Copies> page(Database file, List<Holding> holdings, String owner, int index, int limit) {
+        int each = Math.max(16, limit / Math.max(1, holdings.size()));
+        NavigableSet<Position> found = new TreeSet<>();
+        NavigableSet<Position> cutOff = new TreeSet<>();
+        for (Holding holding : holdings) {
+            List<Position> some = file.all(
+                    "SELECT owner, idx FROM held WHERE holding=? AND (owner, idx)>(?,?) ORDER BY owner, idx LIMIT ?",
+                    row -> new Position(HEX.formatHex(row.bytes(1)), row.integer(2)), holding.id(), HEX.parseHex(owner),
+                    index, each);
+            found.addAll(some);
+            if (some.size() == each) {
+                cutOff.add(some.getLast());
+            }
+        }
+        return (cutOff.isEmpty() ? found : found.headSet(cutOff.first(), true)).stream().limit(limit)
+                .flatMap(at -> MetachunkTable.listReplicas(file, at.owner, at.index - 1, 1).stream()).toList();
+    }
+
+    /** Returns the index and owner of the last indexed metachunk, or empty if the backfill is complete. */
+    private static Optional<ByteBuffer> fillPosition(Database file) {
+        return file.one("SELECT position FROM fill WHERE name='held'",
+                row -> ByteBuffer.wrap(Objects.requireNonNullElse(row.bytesOrNull(1), new byte[0])));
+    }
+
+    /** Indexes the next page, and returns how many rows it read; 0 when the index is complete. */
+    public static Outcome backfill(Transaction tx) {
+        List<MetachunkTable.MetachunkRow> page = fillPosition(tx.file()).map(after -> {
+            int index = after.hasRemaining() ? after.getInt() : -1;
+            byte[] owner = new byte[after.remaining()];
+            after.get(owner);
+            return MetachunkTable.listAfter(tx.file(), owner,
+                    index, BACKFILL_BATCH_SIZE);
+        }).orElse(List.of());
+        page.forEach(row -> add(tx, row));
+        if (page.isEmpty()) {
+            tx.file().update("DELETE FROM fill WHERE name='held'");
+        } else {
+            MetachunkTable.MetachunkRow last = page.getLast();
+            tx.file().update("UPDATE fill SET position=? WHERE name='held'", ByteBuffer
+                    .allocate(Integer.BYTES + last.owner().length).putInt(last.index()).put(last.owner()).array());
+        }
+        return new Outcome.Moved(page.size());
+    }
+}

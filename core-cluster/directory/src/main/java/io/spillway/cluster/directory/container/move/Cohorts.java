@@ -1,0 +1,118 @@
+package io.spillway.cluster.directory.container.move;
+
+import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.transition.Cohort;
+import io.spillway.cluster.api.transition.Cohort.Course;
+import io.spillway.cluster.api.transition.Intent;
+import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.directory.sqlite.DamagedRowException;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.Row;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the cohorts (groups of intents with the same movement and state) that one command or read uses. Each is read
+ * once, and written once by {@link #store}, so only one instance may change a file at a time.
+ */
+public final class Cohorts {
+    /** Lists the cohorts of open intents, so that progress reports skip the cohorts of all the packs of an archive. */
+    public static final List<String> OPEN_SCHEMA = List.of("CREATE TABLE open_cohort (id INTEGER PRIMARY KEY) STRICT",
+            "INSERT INTO open_cohort SELECT DISTINCT cohort FROM intent WHERE open = 1");
+
+    private static final String SELECT = "SELECT id, course, intents, bytes, crc FROM cohort ";
+
+    private final Database file;
+    private final Map<Long, Cohort> loaded = new HashMap<>();
+    private final NavigableMap<Long, Cohort> changed = new TreeMap<>();
+    private @Nullable Cohort lastJoined;
+
+    Cohorts(Database file) {
+        this.file = file;
+    }
+
+    public static List<Cohort> listAfter(Database file, long number, int limit) {
+        return file.all(SELECT + "WHERE id>? ORDER BY id LIMIT ?", Cohorts::read, number, limit);
+    }
+
+    /** Returns cohorts of open intents, or all cohorts in a file that is not at level 26 yet. */
+    public static List<Cohort> listOpen(Database file, long after, int limit) {
+        return file.hasTable("open_cohort")
+                ? file.all(
+                        SELECT + "WHERE id IN (SELECT id FROM open_cohort WHERE id>? ORDER BY id LIMIT ?) ORDER BY id",
+                        Cohorts::read, after, limit)
+                : listAfter(file, after, limit);
+    }
+
+    private static Cohort read(Row row) throws SQLException {
+        row.startChecksum();
+        long number = row.number(1);
+        byte[] course = row.bytes(2);
+        long intents = row.number(3);
+        long bytes = row.number(4);
+        row.verifyChecksum("cohort", 5);
+        return new Cohort(number, IntentCodec.decodeCourse(course), intents, bytes);
+    }
+
+    Cohort get(long number) {
+        return loaded.computeIfAbsent(number, _ -> file.one(SELECT + "WHERE id=?", Cohorts::read, number).orElseThrow(
+                () -> new DamagedRowException(file.file() + " is damaged: cohort " + number + " is missing")));
+    }
+
+    /** Adds an intent to the newest cohort if it matches, or else to a new one. Returns the cohort's number. */
+    long addIntent(Intent intent) {
+        Course course = Course.of(intent);
+        if (lastJoined == null || !lastJoined.course().equals(course)) {
+            lastJoined = file.one(SELECT + "WHERE id=(SELECT max(id) FROM cohort) AND course=?", Cohorts::read,
+                    IntentCodec.encode(course)).orElseGet(() -> new Cohort(nextNumber(), course, 0, 0));
+            loaded.putIfAbsent(lastJoined.number(), lastJoined);
+        }
+        adjustCounts(lastJoined.number(), 1, intent);
+        return lastJoined.number();
+    }
+
+    private long nextNumber() {
+        long stored = file.one("SELECT coalesce(max(id), 0) FROM cohort", row -> row.number(1)).orElseThrow();
+        return Math.max(stored, changed.isEmpty() ? 0 : changed.lastKey()) + 1;
+    }
+
+    void removeIntent(long number, Intent intent) {
+        adjustCounts(number, -1, intent);
+    }
+
+    private void adjustCounts(long number, int intents, Intent intent) {
+        Cohort was = Objects.requireNonNullElseGet(changed.get(number), () -> get(number));
+        changed.put(number, new Cohort(number, was.course(), was.intents() + intents,
+                was.bytes() + intents * intent.generation().length()));
+    }
+
+    void store(FormatLevel level) {
+        for (Cohort cohort : changed.values()) {
+            if (level.isAtLeast(FormatLevel.V26)) {
+                Cohort before = get(cohort.number());
+                if (!before.equals(cohort)) {
+                    TotalTables.add(file, new Cohort(cohort.number(), cohort.course(),
+                            cohort.intents() - before.intents(), cohort.bytes() - before.bytes()));
+                }
+            }
+            if (level.isAtLeast(FormatLevel.V26) && cohort.course().state() instanceof TransitionState.Open) {
+                file.update(cohort.intents() == 0
+                        ? "DELETE FROM open_cohort WHERE id=?"
+                        : "INSERT OR IGNORE INTO open_cohort VALUES (?)", cohort.number());
+            }
+            if (cohort.intents() == 0) {
+                file.update("DELETE FROM cohort WHERE id=?", cohort.number());
+            } else {
+                file.updateChecked("REPLACE INTO cohort VALUES (?,?,?,?,?)", cohort.number(),
+                        IntentCodec.encode(cohort.course()), cohort.intents(), cohort.bytes());
+            }
+        }
+    }
+}

@@ -1,0 +1,224 @@
+package io.spillway.cluster.directory.container.move;
+
+import io.spillway.cluster.directory.container.Ids;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Optional;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.transition.Cohort.Course;
+import io.spillway.cluster.api.transition.Intent.Cause;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.TransitionState;
+import io.spillway.cluster.api.transition.TransitionState.Evidence;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.cluster.directory.command.Cbor;
+
+/**
+ * Encodes intents and cohorts without field names, because there may be a row for every tiered object. Rare values,
+ * such as intermediate states and recalls, use CBOR.
+ */
+public final class IntentCodec {
+    private static final int INITIAL_BUFFER_BYTES = 640;
+    private static final HexFormat HEX = HexFormat.of();
+    private static final int CBOR_TAG = 0;
+    private static final int BY_RULE = 1;
+    private static final int TIER = 1;
+    private static final int PLANNED = 1;
+    private static final int COMMITTED = 2;
+    private static final int RELEASED = 3;
+
+    /** The length of a SHA-256 digest, and so of a container reference. */
+    private static final int DIGEST_BYTES = 32;
+
+    private IntentCodec() {}
+
+    /** Encodes a generation without its version ID, which has its own column. */
+    public static byte[] encode(Generation generation) {
+        byte[] key = generation.key().utf8();
+        return ByteBuffer.allocate(Long.BYTES + DIGEST_BYTES + key.length).putLong(generation.length())
+                .put(HEX.parseHex(generation.digest())).put(key).array();
+    }
+
+    public static Generation decodeGeneration(VersionId version, byte[] body) {
+        int key = Long.BYTES + DIGEST_BYTES;
+        return new Generation(Ids.key(Arrays.copyOfRange(body, key, body.length)), version,
+                ByteBuffer.wrap(body).getLong(), HEX.formatHex(body, Long.BYTES, key));
+    }
+
+    public static byte[] encode(Course course) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(INITIAL_BUFFER_BYTES);
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            out.write(HEX.parseHex(course.container().value()));
+            writeCause(out, course.cause());
+            writeMovement(out, course.movement());
+            writeState(out, course.state());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot encode a cohort", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    public static Course decodeCourse(byte[] bytes) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+            return new Course(new ContainerRef(HEX.formatHex(in.readNBytes(DIGEST_BYTES))), readCause(in), readMovement(in),
+                    readState(in));
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot decode a cohort", e);
+        }
+    }
+
+    private static void writeCause(DataOutputStream out, Cause cause) throws IOException {
+        if (cause instanceof Cause.ByRule(String policy, long number, String rule, Instant instant)) {
+            out.writeByte(BY_RULE);
+            out.writeUTF(policy);
+            out.writeLong(number);
+            out.writeUTF(rule);
+            writeInstant(out, instant);
+        } else {
+            writeCbor(out, Cbor.encode(cause, Cause.class));
+        }
+    }
+
+    private static Cause readCause(DataInputStream in) throws IOException {
+        return in.readByte() == BY_RULE
+                ? new Cause.ByRule(in.readUTF(), in.readLong(), in.readUTF(), readInstant(in))
+                : Cbor.decode(readCbor(in), Cause.class);
+    }
+
+    private static void writeMovement(DataOutputStream out, Movement movement) throws IOException {
+        if (movement instanceof Movement.Tier(String target, String fingerprint, String storageClass, Duration kept, Optional<String> from)) {
+            out.writeByte(TIER);
+            out.writeUTF(target);
+            out.writeUTF(fingerprint);
+            out.writeUTF(storageClass);
+            out.writeLong(kept.getSeconds());
+            out.writeInt(kept.getNano());
+            writeOptional(out, from);
+        } else {
+            writeCbor(out, Cbor.encode(movement, Movement.class));
+        }
+    }
+
+    private static Movement readMovement(DataInputStream in) throws IOException {
+        return in.readByte() == TIER
+                ? new Movement.Tier(in.readUTF(), in.readUTF(), in.readUTF(),
+                        Duration.ofSeconds(in.readLong(), in.readInt()), readOptional(in))
+                : Cbor.decode(readCbor(in), Movement.class);
+    }
+
+    private static void writeState(DataOutputStream out, TransitionState state) throws IOException {
+        switch (state) {
+            case TransitionState.Planned _ -> out.writeByte(PLANNED);
+            case TransitionState.Committed(RemoteObject remote, Evidence evidence, Instant releaseDue, var former) when former
+                    .isEmpty() -> {
+                out.writeByte(COMMITTED);
+                writeRemote(out, remote);
+                writeEvidence(out, evidence);
+                writeInstant(out, releaseDue);
+            }
+            case TransitionState.Released(RemoteObject remote, Evidence evidence) -> {
+                out.writeByte(RELEASED);
+                writeRemote(out, remote);
+                writeEvidence(out, evidence);
+            }
+            case TransitionState.Committed _,TransitionState.Uploading _,TransitionState.Uploaded _,TransitionState.Verified _,TransitionState.Fetching _,TransitionState.Fetched _,TransitionState.Recalled _,TransitionState.Abandoned _ ->
+                writeCbor(out, Cbor.encode(state, TransitionState.class));
+        }
+    }
+
+    private static TransitionState readState(DataInputStream in) throws IOException {
+        return switch (in.readByte()) {
+            case PLANNED -> new TransitionState.Planned();
+            case COMMITTED -> new TransitionState.Committed(readRemote(in), readEvidence(in), readInstant(in));
+            case RELEASED -> new TransitionState.Released(readRemote(in), readEvidence(in));
+            default -> Cbor.decode(readCbor(in), TransitionState.class);
+        };
+    }
+
+    /** Encodes a remote object for the pack table. */
+    public static byte[] encode(RemoteObject remote) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(INITIAL_BUFFER_BYTES);
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            writeRemote(out, remote);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot encode a remote object", e);
+        }
+        return bytes.toByteArray();
+    }
+
+    public static RemoteObject decodeRemote(byte[] bytes) {
+        try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
+            return readRemote(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot decode a remote object", e);
+        }
+    }
+
+    private static void writeRemote(DataOutputStream out, RemoteObject remote) throws IOException {
+        out.writeUTF(remote.target());
+        out.writeUTF(remote.fingerprint());
+        out.writeUTF(remote.bucket());
+        out.writeUTF(remote.key());
+        writeOptional(out, remote.version());
+        writeOptional(out, remote.etag());
+        out.writeLong(remote.length());
+        out.writeUTF(remote.crc32c());
+    }
+
+    private static RemoteObject readRemote(DataInputStream in) throws IOException {
+        return new RemoteObject(in.readUTF(), in.readUTF(), in.readUTF(), in.readUTF(), readOptional(in),
+                readOptional(in), in.readLong(), in.readUTF());
+    }
+
+    private static void writeEvidence(DataOutputStream out, Evidence evidence) throws IOException {
+        out.writeUTF(evidence.kind());
+        out.writeUTF(evidence.value());
+        writeInstant(out, evidence.at());
+    }
+
+    private static Evidence readEvidence(DataInputStream in) throws IOException {
+        return new Evidence(in.readUTF(), in.readUTF(), readInstant(in));
+    }
+
+    private static void writeInstant(DataOutputStream out, Instant instant) throws IOException {
+        out.writeLong(instant.getEpochSecond());
+        out.writeInt(instant.getNano());
+    }
+
+    private static Instant readInstant(DataInputStream in) throws IOException {
+        return Instant.ofEpochSecond(in.readLong(), in.readInt());
+    }
+
+    private static void writeOptional(DataOutputStream out, Optional<String> text) throws IOException {
+        out.writeBoolean(text.isPresent());
+        if (text.isPresent()) {
+            out.writeUTF(text.get());
+        }
+    }
+
+    private static Optional<String> readOptional(DataInputStream in) throws IOException {
+        return in.readBoolean() ? Optional.of(in.readUTF()) : Optional.empty();
+    }
+
+    private static void writeCbor(DataOutputStream out, byte[] cbor) throws IOException {
+        out.writeByte(CBOR_TAG);
+        out.writeInt(cbor.length);
+        out.write(cbor);
+    }
+
+    private static byte[] readCbor(DataInputStream in) throws IOException {
+        return in.readNBytes(in.readInt());
+    }
+}

@@ -1,0 +1,107 @@
+package io.spillway.cluster.directory.container.move;
+
+import io.spillway.cluster.directory.container.location.PackTable;
+import io.spillway.cluster.directory.container.Transaction;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.transition.Cohort;
+import io.spillway.cluster.api.transition.TierTotals;
+import io.spillway.cluster.api.transition.TierTotals.Moves;
+import io.spillway.cluster.api.transition.TierTotals.Packs;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.sqlite.Database;
+
+/**
+ * Keeps the {@link TierTotals} of a bucket, so that reports read no row for each pack. In a file from before level 26,
+ * the sums cover only the cohorts and packs whose ids {@link #fill} has passed.
+ */
+public final class TotalTables {
+    public static final List<String> SCHEMA = List.of("""
+            CREATE TABLE move_total (
+              id BLOB PRIMARY KEY, intents INTEGER NOT NULL, bytes INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
+            CREATE TABLE pack_total (
+              target TEXT PRIMARY KEY, versions INTEGER NOT NULL, live INTEGER NOT NULL,
+              dead INTEGER NOT NULL) STRICT, WITHOUT ROWID""", """
+            INSERT INTO fill SELECT 'totals', zeroblob(8)
+              WHERE EXISTS (SELECT 1 FROM cohort) OR EXISTS (SELECT 1 FROM pack)""");
+
+    /** One command adds at most this many cohorts, and as many packs. Writers wait for it. */
+    private static final int PAGE = 500;
+    /** Bounds one answer. Only abandoned moves with many different reasons make more groups. */
+    private static final int MAX_GROUPS = 2000;
+
+    private TotalTables() {}
+
+    /** Returns nothing if the sums are incomplete or too many. */
+    public static Optional<TierTotals> read(Database file) {
+        if (needsFill(file)) {
+            return Optional.empty();
+        }
+        List<Moves> moves = file.all("SELECT id, intents, bytes FROM move_total LIMIT ?",
+                row -> new Moves(Cbor.decode(row.bytes(1), TierTotals.Group.class), row.number(2), row.number(3)),
+                MAX_GROUPS + 1);
+        List<Packs> packs = file.all("SELECT target, versions, live, dead FROM pack_total WHERE versions>0 OR dead>0",
+                row -> new Packs(row.text(1), row.number(2), row.number(3), row.number(4)));
+        return moves.size() > MAX_GROUPS ? Optional.empty() : Optional.of(new TierTotals(moves, packs));
+    }
+
+    public static boolean needsFill(Database file) {
+        return !file.hasTable("move_total") || position(file).isPresent();
+    }
+
+    /** Adds the change of a cohort, whose counts are negative if it has shrunk. */
+    static void add(Database file, Cohort change) {
+        byte[] group = Cbor.encode(Moves.of(change).group());
+        file.update("""
+                INSERT INTO move_total SELECT ?1, ?2, ?3
+                  WHERE NOT EXISTS (SELECT 1 FROM fill WHERE name='totals' AND position<?4)
+                  ON CONFLICT DO UPDATE SET intents=intents+?2, bytes=bytes+?3""", group, change.intents(),
+                change.bytes(), encodePosition(change.number()));
+        if (change.intents() < 0) {
+            file.update("DELETE FROM move_total WHERE id=? AND intents=0", group);
+        }
+    }
+
+    /** @param sign 1 to add the pack, or -1 to subtract it */
+    public static void add(Database file, PackTable.PackRow pack, int sign) {
+        Packs sums = Packs.of(pack.object(), pack.versions(), pack.filled() - pack.live().bytes());
+        file.update("""
+                INSERT INTO pack_total SELECT ?1, ?2, ?3, ?4
+                  WHERE NOT EXISTS (SELECT 1 FROM fill WHERE name='totals' AND position<?5)
+                  ON CONFLICT DO UPDATE SET versions=versions+?2, live=live+?3, dead=dead+?4""", sums.target(),
+                sign * sums.versions(), sign * sums.liveBytes(), sign * sums.deadBytes(), encodePosition(pack.id()));
+    }
+
+    /** Adds the next page of older cohorts and packs. */
+    public static Outcome fill(Transaction tx) {
+        Database file = tx.file();
+        position(file).ifPresent(after -> {
+            List<Cohort> cohorts = Cohorts.listAfter(file, after, PAGE);
+            List<PackTable.PackRow> packs = PackTable.listAfter(file, after, PAGE);
+            long end = Math.min(cohorts.size() < PAGE ? Long.MAX_VALUE : cohorts.getLast().number(),
+                    packs.size() < PAGE ? Long.MAX_VALUE : packs.getLast().id());
+            if (end == Long.MAX_VALUE) {
+                file.update("DELETE FROM fill WHERE name='totals'");
+            } else {
+                file.update("UPDATE fill SET position=? WHERE name='totals'", encodePosition(end));
+            }
+            // The statements skip the rows beyond the new position.
+            cohorts.forEach(cohort -> add(file, cohort));
+            packs.forEach(pack -> add(file, pack, 1));
+        });
+        return new Outcome.Done();
+    }
+
+    private static Optional<Long> position(Database file) {
+        return file.one("SELECT position FROM fill WHERE name='totals'",
+                row -> ByteBuffer.wrap(row.bytes(1)).getLong());
+    }
+
+    /** Big-endian ids compare as blobs in the order of their numbers. */
+    private static byte[] encodePosition(long id) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(id).array();
+    }
+}

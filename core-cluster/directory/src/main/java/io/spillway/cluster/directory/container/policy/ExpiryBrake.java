@@ -1,0 +1,197 @@
+package io.spillway.cluster.directory.container.policy;
+
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.api.transition.Expiry;
+import io.spillway.cluster.api.transition.Expiry.Held;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.TieringCommand.AllowExpiry;
+import io.spillway.cluster.directory.TieringCommand.ExpireVersions;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.Row;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the share of a bucket that all policies together may expire. It records batches of a few hundred expired
+ * versions, and the policies that await an operator's approval.
+ *
+ * <p>Current objects have their own limit, so that a million noncurrent versions cannot mask the expiry of every
+ * object.
+ */
+public final class ExpiryBrake {
+    /** The pseudo rule name of divergent versions. */
+    private static final String DIVERGENT_RULE = "left behind";
+    /** An SQL condition that matches the {@code expiry} rows of divergent versions. */
+    public static final String IS_DIVERGENT = "policy='" + Section.SITE + "' AND rule IN ('" + DIVERGENT_RULE + "','" + Section.EARLIER_DIVERGENCE_RULE
+            + "')";
+    private static final String SELECT_EXPIRY = "SELECT id, time, until, policy, rule, current, old, bytes, crc FROM expiry ";
+    private static final String SELECT_BRAKE = "SELECT policy, number, held, lifted, crc FROM brake ";
+
+    private final ExpireVersions command;
+    private final Transaction tx;
+    private final Optional<BrakeRow> stored;
+    private final long before;
+    private final long currentLeft;
+    private final long oldLeft;
+    private final long bytesLeft;
+    private long current;
+    private long old;
+    private long bytes;
+
+    ExpiryBrake(Transaction tx, ExpireVersions command) {
+        Sums lately = recentExpiries(tx, command.kept());
+        this.tx = tx;
+        this.command = command;
+        stored = findBrake(tx.file(), command.rule().policy())
+                .filter(row -> row.heldPolicies.version() == command.rule().version());
+        before = lately.current + lately.old;
+        Header header = tx.header();
+        int part = command.rule().brake();
+        currentLeft = (header.current + lately.current) * part / 100 - lately.current;
+        oldLeft = (header.objects + before) * part / 100 - lately.old;
+        long whole = header.bytes + lately.bytes;
+        // Integer arithmetic keeps 100% exact, and this order avoids overflow.
+        bytesLeft = whole / 100 * part + whole % 100 * part / 100 - lately.bytes;
+    }
+
+    boolean allows(VersionRow version) {
+        if (stored.filter(row -> row.lifted == null || row.lifted > tx.date().toEpochMilli()).isPresent()) {
+            return stored.get().lifted != null;
+        }
+        return before + current + old < Expiry.BRAKE_EXEMPT_OBJECTS
+                || (version.isCurrent() ? current < currentLeft : old < oldLeft)
+                        && bytes + version.size() <= bytesLeft;
+    }
+
+    void count(VersionRow version) {
+        current += version.isCurrent() ? 1 : 0;
+        old += version.isCurrent() ? 0 : 1;
+        bytes += version.size();
+    }
+
+    /** Stores the batch under its garbage note's ID, and engages the brake if versions were held back. */
+    void store(long batch, boolean waits) {
+        if (current + old > 0) {
+            tx.file().updateChecked("INSERT INTO expiry VALUES (?,?,?,?,?,?,?,?,?)", batch,
+                    tx.date().toEpochMilli(), tx.date().plus(command.kept()).toEpochMilli(), command.rule().policy(),
+                    command.rule().rule(), current, old, bytes);
+        }
+        if (waits && stored.filter(row -> row.lifted == null).isEmpty()) {
+            new BrakeRow(new Held(command.rule().policy(), command.rule().version(), tx.date()), null).store(tx);
+        }
+    }
+
+    private record Sums(long current, long old, long bytes) {}
+
+    /**
+     * Sums the recent expiries. The garbage note's elapsed time counts too, so that setting the clock ahead cannot age
+     * them out.
+     */
+    private static Sums recentExpiries(Transaction tx, Duration kept) {
+        return tx.file().one("SELECT coalesce(sum(current),0), coalesce(sum(old),0), coalesce(sum(bytes),0)"
+                + " FROM expiry e JOIN garbage g ON g.id=e.id WHERE (e.time>? OR g.ends>?) AND NOT (e." + IS_DIVERGENT + ")",
+                row -> new Sums(row.number(1), row.number(2), row.number(3)),
+                tx.date().minus(Expiry.BRAKE_WINDOW).toEpochMilli(),
+                tx.safeTime() + kept.minus(Expiry.BRAKE_WINDOW).toMillis()).orElseThrow();
+    }
+
+    /** Records a batch of divergent versions, which do not count against any policy. */
+    static void recordDivergentBatch(Transaction tx, long batch, List<VersionRow> versions) {
+        tx.file().updateChecked("INSERT INTO expiry VALUES (?,?,?,?,?,?,?,?,?)", batch,
+                tx.date().toEpochMilli(), tx.date().plus(Section.DIVERGENT_RETENTION).toEpochMilli(), Section.SITE,
+                DIVERGENT_RULE, 0, versions.size(),
+                versions.stream().mapToLong(VersionRow::size).sum());
+    }
+
+    /** Subtracts one version from its batch's counts. */
+    static void subtractVersion(Transaction tx, long id, boolean current, long bytes) {
+        tx.file().one(SELECT_EXPIRY + "WHERE id=?", Batch::read, id)
+                .ifPresent(batch -> new Batch(id, batch.time, batch.until, batch.policy, batch.rule,
+                        batch.current - (current ? 1 : 0), batch.old - (current ? 0 : 1), batch.bytes - bytes)
+                        .store(tx));
+    }
+
+    /** Marks all existing divergent versions as belonging to an earlier failover. */
+    public static void markEarlierDivergence(Transaction tx) {
+        tx.file().all(SELECT_EXPIRY + "WHERE " + IS_DIVERGENT, Batch::read)
+                .forEach(batch -> new Batch(batch.id, batch.time, batch.until, batch.policy, Section.EARLIER_DIVERGENCE_RULE,
+                        batch.current, batch.old, batch.bytes).store(tx));
+    }
+
+    /** The counts of versions that were expired or set aside together. */
+    private record Batch(long id, long time, long until, String policy, String rule, long current, long old,
+            long bytes) {
+        static Batch read(Row row) throws SQLException {
+            row.startChecksum();
+            Batch batch = new Batch(row.number(1), row.number(2), row.number(3), row.text(4), row.text(5),
+                    row.number(6), row.number(7), row.number(8));
+            row.verifyChecksum("expiry", 9);
+            return batch;
+        }
+
+        void store(Transaction tx) {
+            tx.file().updateChecked("REPLACE INTO expiry VALUES (?,?,?,?,?,?,?,?,?)", id, time, until, policy, rule,
+                    current, old, bytes);
+        }
+    }
+
+    /** Counts the divergent versions that failovers have set aside. */
+    public static long countDivergent(Database file) {
+        return file.one("SELECT coalesce(sum(old),0) FROM expiry WHERE " + IS_DIVERGENT, row -> row.number(1)).orElse(0L);
+    }
+
+    public static boolean isOfRule(Database file, long batch) {
+        return file.one("SELECT 1 FROM expiry WHERE id=?", _ -> true, batch).isPresent();
+    }
+
+    static List<Long> batches(Database file) {
+        return file.all("SELECT id FROM expiry", row -> row.number(1));
+    }
+
+    public static void deleteBatch(Transaction tx, long id) {
+        tx.file().update("DELETE FROM expiry WHERE id=?", id);
+    }
+
+    /**
+     * The brake's state for one policy.
+     *
+     * @param lifted until when an operator has released the brake; null while it is engaged
+     */
+    private record BrakeRow(Held heldPolicies, @Nullable Long lifted) {
+        static BrakeRow read(Row row) throws SQLException {
+            row.startChecksum();
+            Held held = new Held(row.text(1), row.number(2), Instant.ofEpochMilli(row.number(3)));
+            Long lifted = row.numberOrNull(4);
+            row.verifyChecksum("brake", 5);
+            return new BrakeRow(held, lifted);
+        }
+
+        void store(Transaction tx) {
+            tx.file().updateChecked("REPLACE INTO brake VALUES (?,?,?,?,?)", heldPolicies.policy(), heldPolicies.version(),
+                    heldPolicies.since().toEpochMilli(), lifted);
+        }
+    }
+
+    private static Optional<BrakeRow> findBrake(Database file, String policy) {
+        return file.one(SELECT_BRAKE + "WHERE policy=?", BrakeRow::read, policy);
+    }
+
+    public static List<Held> heldPolicies(Database file) {
+        return file.all(SELECT_BRAKE + "ORDER BY policy", BrakeRow::read).stream().filter(row -> row.lifted == null).map(
+                BrakeRow::heldPolicies).toList();
+    }
+
+    public static Outcome release(Transaction tx, AllowExpiry command) {
+        long until = tx.date().plus(command.time()).toEpochMilli();
+        heldPolicies(tx.file()).forEach(held -> new BrakeRow(held, until).store(tx));
+        return new Outcome.Done();
+    }
+}

@@ -1,0 +1,60 @@
+package io.spillway.cluster.directory.container.setting;
+
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Transaction;
+import java.util.Map;
+import java.util.TreeMap;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.registry.ContainerDocuments;
+import io.spillway.cluster.directory.FileCommand;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.StreamCommand;
+import io.spillway.cluster.directory.sqlite.Database;
+
+/** The container's settings documents, one of each kind. A file below level 24 has none. */
+public final class SettingTable {
+    private SettingTable() {}
+
+    public static Map<String, String> load(Database file) {
+        Map<String, String> documents = new TreeMap<>();
+        if (ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24)) {
+            file.all("SELECT kind, document, crc FROM setting", row -> {
+                row.startChecksum();
+                Map.Entry<String, String> setting = Map.entry(row.text(1), row.text(2));
+                row.verifyChecksum("setting", 3);
+                return setting;
+            }).forEach(setting -> documents.put(setting.getKey(), setting.getValue()));
+        }
+        return documents;
+    }
+
+    public static Outcome store(Transaction tx, FileCommand.SetDocument command) {
+        tx.header().newDocuments = true;
+        tx.file().update("DELETE FROM setting WHERE kind=?", command.kind());
+        command.document().ifPresent(document -> insert(tx, command.kind(), document));
+        int bytes = tx.file().one("SELECT coalesce(sum(octet_length(kind) + octet_length(document)), 0) FROM setting",
+                row -> row.integer(1)).orElse(0);
+        if (bytes > ContainerDocuments.MAX_TOTAL_BYTES) {
+            return new Outcome.Refused(new Refusal.TooLarge(bytes, ContainerDocuments.MAX_TOTAL_BYTES));
+        }
+        tx.recordSettings();
+        return new Outcome.Done();
+    }
+
+    /**
+     * Replaces the documents with the other site's. {@link StreamCommand.TakeSection} needs level 24 if it carries any.
+     */
+    public static void replace(Transaction tx, Map<String, String> documents) {
+        if (tx.header().level.isAtLeast(FormatLevel.V24)) {
+            tx.header().newDocuments = true;
+            tx.file().update("DELETE FROM setting");
+            new TreeMap<>(documents).forEach((kind, document) -> insert(tx, kind, document));
+        }
+    }
+
+    private static void insert(Transaction tx, String kind, String document) {
+        tx.file().updateChecked("INSERT INTO setting VALUES (?,?,?)", kind, document);
+    }
+}

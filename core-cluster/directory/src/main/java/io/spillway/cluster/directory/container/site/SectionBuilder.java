@@ -1,0 +1,379 @@
+package io.spillway.cluster.directory.container.site;
+
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.move.IntentCommands;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.setting.LifecycleTable;
+import io.spillway.cluster.directory.container.version.Listings;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.setting.NotificationTable;
+import io.spillway.cluster.directory.container.policy.ReadTable;
+import io.spillway.cluster.directory.container.version.Renames;
+import io.spillway.cluster.directory.container.setting.SettingTable;
+import io.spillway.cluster.directory.container.setting.TagTable;
+import io.spillway.cluster.directory.container.location.VerificationTable;
+import io.spillway.cluster.directory.container.version.VersionRow;
+import io.spillway.cluster.directory.container.version.VersionTable;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import io.spillway.cluster.api.change.ChangeLog.Change;
+import io.spillway.cluster.api.change.ChangeLog.Mark;
+import io.spillway.cluster.api.digest.Digests;
+import io.spillway.cluster.api.location.Location;
+import io.spillway.cluster.api.location.Location.RemoteCopy;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.name.VersionId;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.api.object.Tags;
+import io.spillway.cluster.api.transition.Intent.Movement;
+import io.spillway.cluster.api.transition.TransitionState.Planned;
+import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.directory.ObjectVersion;
+import io.spillway.cluster.directory.Section;
+import io.spillway.cluster.directory.Section.Ask;
+import io.spillway.cluster.directory.Section.Epoch;
+import io.spillway.cluster.directory.Section.Item;
+import io.spillway.cluster.directory.Section.Pointer;
+import io.spillway.cluster.directory.Section.Settings;
+import io.spillway.cluster.directory.Section.Stretch;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.version.VersionRow.Placement;
+import io.spillway.cluster.directory.sqlite.Database;
+
+/** Builds the next replication section for the peer site from one consistent state of the file. */
+public final class SectionBuilder {
+    /** The maximum number of changes, and of slots, read for one section. */
+    private static final int MAX_ROWS = 1_000;
+    /** The encoded size of a plain object with all checksums, without its key and data. */
+    private static final int PLAIN_ITEM_BYTES = 1_000;
+    /** This many objects are sent in parallel before a section, whatever their size. */
+    private static final int PARALLEL_TRANSFERS = 8;
+    /** The encoded size of a metachunk description that is sent before the section. */
+    private static final int METACHUNK_ENTRY_BYTES = 1_200;
+    /** Space reserved per object in the follower's log entry for the object's location there. */
+    private static final int LOCATION_RESERVE_BYTES = 300;
+    /** Writes that the initial sync will list anyway take at most an eighth of a section. */
+    private static final int REPEATED_SHARE = 8;
+    /** A mark that ends a key range before its first slot. */
+    private static final Mark START = new Mark(new ObjectKey("\u0001"), 0);
+
+    private final Database file;
+    private final Header header;
+    private final Ask request;
+    private final ReplicatedHistory.Outgoing history;
+    private final List<Item> items = new ArrayList<>();
+    private final Set<SlotKey> addedSlots = new HashSet<>();
+    private final Map<VersionId, Section.Renamed> renamed = new LinkedHashMap<>();
+    private final boolean hasRenames;
+    /** Whether some slots lack their data here too, because this site was promoted before it arrived. */
+    private final boolean late;
+    /** Whether remote objects are retained while the follower references them. If not, it is sent no pointers. */
+    private final boolean sendsPointers;
+    private int bytes;
+    /** The total size and number of the objects whose data is sent before the section. */
+    private long transferBytes;
+    private int transferCount;
+    private Optional<Mark> omitsAfter = Optional.empty();
+
+    private record SlotKey(ObjectKey key, VersionId slot) {}
+
+    private SectionBuilder(Database file, Ask request) {
+        this.file = file;
+        this.header = Header.load(file);
+        this.request = request;
+        this.history = new ReplicatedHistory.Outgoing(file, header, request.there().position());
+        this.hasRenames = Renames.hasRenames(file);
+        this.late = ReplicationProgressRow.countLate(file) > 0;
+        this.sendsPointers = !request.readable().isEmpty() && ChangeTable.followers(file).stream()
+                .anyMatch(each -> each.name().equals(request.follower()) && each.points() && !each.dropped());
+    }
+
+    /** Returns the next section, or empty if the follower is up to date or unknown. */
+    public static Optional<Section> next(Database file, Ask request) {
+        // A log entry holds half as much again as the follower asks for. A long last item or the settings can exceed that.
+        for (int maxBytes = request.most();; maxBytes /= 2) {
+            Optional<Section> next = new SectionBuilder(file,
+                    new Ask(request.follower(), request.there(), request.again(), request.unsendable(), request.readable(), maxBytes,
+                            request.data(), request.mayOmit()))
+                    .next();
+            // A limit of 1 leaves one item, and 0 only the settings.
+            int least = next.filter(section -> section.settings().isPresent() && !section.items().isEmpty()).isPresent()
+                    ? 0
+                    : 1;
+            if (maxBytes <= least || next.filter(
+                    section -> section.mayBeLong() && Cbor.encode(section, Section.class).length > request.most() * 3L / 2)
+                    .isEmpty()) {
+                return next;
+            }
+        }
+    }
+
+    /** Returns a slot's version for a site that lacks it, or empty if it is missing or damaged. */
+    public static Optional<Item.Version> exportVersion(Database file, ObjectKey key, VersionId slot) {
+        Ask all = new Ask("", ReplicationProgressRow.progress(file, Header.load(file)), List.of(), Map.of(), Map.of(),
+                Integer.MAX_VALUE, 0, Optional.empty());
+        SectionBuilder sections = new SectionBuilder(file, all);
+        return VersionTable.findRow(file, key, slot).map(sections::toItem).filter(Item.Version.class::isInstance)
+                .map(Item.Version.class::cast);
+    }
+
+    private Optional<Section> next() {
+        Optional<ChangeTable.Follower> follower = ChangeTable.followers(file).stream()
+                .filter(each -> each.name().equals(request.follower())).findFirst();
+        if (follower.isEmpty()) {
+            return Optional.empty();
+        }
+        long from = request.there().position();
+        if (header.state == Header.State.FOLLOWING && !ReplicationProgressRow.load(file).initialSyncDone()) {
+            // A replica that never finished its initial sync cannot be a source.
+            return Optional.empty();
+        }
+        if ((from > 0 || request.there().whole()) && from >= header.lastChange) {
+            // An empty section lets the peer detect that it has diverged, or tells it of a failover after which nothing
+            // was written here.
+            List<Epoch> epochs = ChangeTable.allEpochs(file);
+            if (Section.lastCommonPosition(request.there().epochs(), epochs) < from
+                    || from == header.lastChange && !request.there().epochs().equals(epochs)) {
+                return Optional.of(section(from, Optional.empty(), Optional.empty()));
+            }
+            if (from > header.lastChange) {
+                return Optional.empty();
+            }
+        }
+        boolean gap = follower.get().dropped() || from < follower.get().position();
+        boolean needsInitialSync = !request.there().whole() && request.there().seeded().isEmpty();
+        if (gap || needsInitialSync) {
+            return Optional
+                    .of(section(header.lastChange, Optional.of(settings(file, header)),
+                            Optional.of(addRange(Optional.empty()))));
+        }
+        List<Change> changes = ChangeTable.listAfter(file, from, MAX_ROWS);
+        long to = changes.size() < MAX_ROWS ? header.lastChange : changes.getLast().position();
+        boolean settings = false;
+        for (Change change : changes) {
+            if (isFull()) {
+                to = change.position() - 1;
+                break;
+            }
+            settings |= change.slot().isEmpty();
+            // Counted, so that the smallest section holds the settings alone.
+            bytes += change.slot().isEmpty() ? 1 : 0;
+            bytes += history.add(change);
+            change.slot()
+                    .ifPresent(slot -> addChangedSlot(change.kind(), slot.key(), slot.publicId().orElse(VersionId.NULL)));
+        }
+        if (to == header.lastChange) {
+            request.again().stream().takeWhile(_ -> !isFull()).forEach(late -> addSlot(late.key(), late.slot()));
+        }
+        Optional<Stretch> stretch = request.there().whole() || to < header.lastChange || isFull()
+                ? Optional.empty()
+                : Optional.of(addRange(request.there().seeded()));
+        return to == from && items.isEmpty() && stretch.isEmpty() && !isFull()
+                ? Optional.empty()
+                : Optional.of(section(to, settings ? Optional.of(settings(file, header)) : Optional.empty(), stretch));
+    }
+
+    /**
+     * Adds a changed slot, but leaves a burst of writes ahead of the initial sync to its listing. Otherwise new keys
+     * are sent twice, and writes at half the link's rate would keep the sync from finishing. Deletes are always sent,
+     * because a deleted bucket is not listed.
+     */
+    private void addChangedSlot(Change.Kind kind, ObjectKey key, VersionId slot) {
+        Optional<Mark> listed = request.there().seeded();
+        if (request.mayOmit().isPresent() && kind == Change.Kind.PUT && bytes > request.most() / REPEATED_SHARE
+                && listed.filter(mark -> compare(key, mark.key()) > 0).isPresent()) {
+            omitsAfter = listed;
+        } else {
+            addSlot(key, slot);
+        }
+    }
+
+    private Section section(long to, Optional<Settings> settings, Optional<Stretch> stretch) {
+        // Nothing has happened between the last change and now.
+        Instant complete = Instant.ofEpochMilli(to == header.lastChange ? header.time : ChangeTable.timeOf(file, to));
+        List<Epoch> epochs = ChangeTable.allEpochs(file);
+        // A former primary may have changed its settings alone.
+        boolean rejoins = !request.there().epochs().equals(epochs) && DivergentTable.exists(file);
+        return new Section(epochs, request.there().position(), to, complete, stretch,
+                rejoins ? Optional.of(settings(file, header)) : settings, items,
+                renamed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(renamed.values())), omitsAfter,
+                history.upTo(to));
+    }
+
+    /**
+     * Adds as many slots after a mark as fit, plus the slots in that range that await data, which the peer must leave
+     * unchanged.
+     */
+    private Stretch addRange(Optional<Mark> after) {
+        Stretch stretch = new Stretch(after, addRows(after));
+        if (late) {
+            ReplicationProgressRow.listLate(file, Optional.empty(), Integer.MAX_VALUE).stream()
+                    .filter(slot -> after.map(mark -> compare(slot.key(), mark.key()) >= 0).orElse(true)
+                            && stretch.last().map(mark -> compare(slot.key(), mark.key()) <= 0).orElse(true))
+                    .forEach(slot -> addSlot(slot.key(), slot.slot()));
+        }
+        return stretch;
+    }
+
+    private static int compare(ObjectKey one, ObjectKey other) {
+        return Arrays.compareUnsigned(one.utf8(), other.utf8());
+    }
+
+    /** Adds slots after a mark. Returns the last one added, or empty at the end of the container. */
+    @SuppressWarnings("ReferenceEquality") // tests the position in the list
+    private Optional<Mark> addRows(Optional<Mark> after) {
+        List<VersionRow> rows = after.isEmpty()
+                ? Listings.slots(file, new byte[0], KeyRange.AFTER_ALL_KEYS, MAX_ROWS)
+                : Listings.slots(file, after.get().key().utf8(), after.get().position(), KeyRange.AFTER_ALL_KEYS, MAX_ROWS);
+        if (isFull() && !rows.isEmpty() && compare(START.key(), rows.getFirst().key()) < 0) {
+            return Optional.of(START);
+        }
+        for (VersionRow row : rows) {
+            addSlot(row.key(), row.publicId(), Optional.of(row));
+            if (isFull() && row != rows.getLast()) {
+                return Optional.of(mark(row));
+            }
+        }
+        return rows.size() < MAX_ROWS ? Optional.empty() : Optional.of(mark(rows.getLast()));
+    }
+
+    static Mark mark(VersionRow row) {
+        return new Mark(row.key(), row.value().stamp());
+    }
+
+    private void addSlot(ObjectKey key, VersionId slot) {
+        addSlot(key, slot, VersionTable.findRow(file, key, slot));
+    }
+
+    private void addSlot(ObjectKey key, VersionId slot, Optional<VersionRow> row) {
+        if (addedSlots.add(new SlotKey(key, slot))) {
+            Item item = late && ReplicationProgressRow.isLate(file, key, slot)
+                    ? new Item.Late(key, slot,
+                            "neither site has the complete object: the primary never received its data")
+                    : row.map(this::toItem).orElseGet(() -> new Item.Gone(key, slot));
+            items.add(item);
+            bytes += sizeOf(item);
+            if (hasRenames) {
+                addRenames(key);
+            }
+            if (item instanceof Item.Version version && version.body().isEmpty()) {
+                transferCount++;
+                bytes += LOCATION_RESERVE_BYTES;
+                transferBytes += version.pointer().isEmpty()
+                        ? version.head().size()
+                        : version.metachunks() > 1 ? (long) version.metachunks() * METACHUNK_ENTRY_BYTES : 0;
+            }
+        }
+    }
+
+    /**
+     * Adds the renames away from a key, transitively, so that the follower moves those versions instead of deleting
+     * them. Beyond the size limit it does delete them, and their data is sent again.
+     */
+    private void addRenames(ObjectKey key) {
+        long bound = bytes + request.most() / 4L;
+        Deque<ObjectKey> keys = new ArrayDeque<>(List.of(key));
+        while (!keys.isEmpty()) {
+            for (Section.Renamed left : Renames.renamesFrom(file, keys.remove(), request.there().position())) {
+                if (bytes <= bound && renamed.putIfAbsent(left.version(), left) == null) {
+                    bytes += Cbor.encode(left).length;
+                    keys.add(left.key());
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns whether the section is full. It is applied only after all its data arrives, so it must not include many
+     * large objects.
+     */
+    private boolean isFull() {
+        return bytes >= request.most() || transferCount >= PARALLEL_TRANSFERS && transferBytes >= Math.max(request.most(), request.data());
+    }
+
+    /** Returns an upper bound on an item's encoded size. Plain objects are estimated without encoding. */
+    private static int sizeOf(Item item) {
+        return item instanceof Item.Version version && version.head().attributes().equals(ObjectAttributes.NONE)
+                && version.pointer().isEmpty() && version.origin().isEmpty() && version.head().partSizes().isEmpty()
+                && version.head().tags().equals(Tags.NONE)
+                        ? PLAIN_ITEM_BYTES + 3 * version.key().value().length()
+                                + version.body().map(body -> (int) body.length()).orElse(0)
+                        : Cbor.encode(item, Item.class).length;
+    }
+
+    private Item toItem(VersionRow row) {
+        if (row.isMarker()) {
+            return new Item.Marker(row.key(), row.version(), row.value().named(), row.value().stamp(), row.modified(),
+                    row.value().policy());
+        }
+        String reason = request.unsendable().get(row.version());
+        if (reason != null) {
+            return new Item.Late(row.key(), row.publicId(), reason);
+        }
+        Optional<Metachunk> body = body(row);
+        if (body.filter(small -> !hasValidChecksum(small)).isPresent()) {
+            return new Item.Late(row.key(), row.publicId(), Section.DAMAGED_REASON);
+        }
+        ObjectVersion version = VersionTable.loadVersion(file, row);
+        return new Item.Version(version.head(), row.version(), row.value().named(), row.value().stamp(),
+                Instant.ofEpochMilli(row.created()), row.modified(), row.digest(), row.value().metachunks(), body,
+                pointer(row),
+                hasRenames ? Renames.find(file, row.version()).map(Renames.Keys::origin) : Optional.empty(),
+                Optional.ofNullable(row.exemptUntil()).map(Instant::ofEpochMilli),
+                Optional.ofNullable(row.lastRead()).map(Instant::ofEpochMilli), ReadTable.find(file, row));
+    }
+
+    /** Returns the location of a remote-only version, if the follower can read its target. */
+    private Optional<Pointer> pointer(VersionRow row) {
+        if (!sendsPointers || row.value().placement() != Placement.REMOTE
+                || !request.readable().containsKey(String.valueOf(row.value().target()))) {
+            return Optional.empty();
+        }
+        return VerificationTable.find(file, MetachunkTable.pack(file, row.rawId()))
+                .filter(held -> held.object().fingerprint().equals(request.readable().get(held.object().target())))
+                .map(held -> new Pointer(held.object(),
+                        row.value().storageClass() == null ? "" : row.value().storageClass(), held.first(),
+                        MetachunkTable.listFromOffset(file, row.rawId(), 0, 1).getFirst(),
+                        IntentTable.latest(file, row.version()).filter(move -> move.movement() instanceof Movement.Tier)
+                                .map(move -> IntentCommands.withState(move, new Planned()))));
+    }
+
+    /** Verifies the checksum of an inline body, which is a single block. */
+    private static boolean hasValidChecksum(Metachunk small) {
+        return ByteBuffer.wrap(small.blocks().bytes()).getInt() == Digests
+                .crc32c(ByteBuffer.wrap(((Location.Inline) small.location()).bytes().bytes()));
+    }
+
+    /** The bytes of a small object, if they are in the file. */
+    private Optional<Metachunk> body(VersionRow row) {
+        if (row.value().metachunks() != 1) {
+            return Optional.empty();
+        }
+        Metachunk only = MetachunkTable.of(file, row.rawId()).getFirst();
+        Location near = only.location() instanceof Location.Both(Location.Near here, RemoteCopy _)
+                ? here
+                : only.location();
+        return near instanceof Location.Inline
+                ? Optional.of(new Metachunk(only.index(), only.offset(), only.length(), only.blocks(), near))
+                : Optional.empty();
+    }
+
+    static Settings settings(Database file, Header header) {
+        return new Settings(header.versioning, Optional.ofNullable(header.locking), TagTable.load(file),
+                LifecycleTable.find(file), NotificationTable.load(file), Optional.ofNullable(header.maxObjects),
+                Optional.ofNullable(header.maxBytes),
+                Optional.of(SettingTable.load(file)).filter(documents -> !documents.isEmpty()));
+    }
+}

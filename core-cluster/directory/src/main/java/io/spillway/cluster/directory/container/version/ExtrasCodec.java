@@ -1,0 +1,134 @@
+package io.spillway.cluster.directory.container.version;
+
+import io.spillway.cluster.directory.container.Ids;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.object.Checksum;
+import io.spillway.cluster.api.object.Checksum.ChecksumAlgorithm;
+import io.spillway.cluster.api.object.ObjectStat.ObjectAttributes;
+import io.spillway.cluster.directory.command.Cbor;
+import io.spillway.cluster.directory.container.version.VersionTable.Extras;
+
+/** Encodes a version's attributes. From level 26, those of an imported file take less than half the bytes of CBOR. */
+public final class ExtrasCodec {
+    /** No CBOR map begins with this byte. */
+    private static final byte COMPACT = 1;
+    /**
+     * These strings are stored as their index, so changing the list needs a format level. System headers stay verbatim
+     * because queries search for them.
+     */
+    private static final List<String> DICTIONARY = List.of("content-type", "application/octet-stream",
+            "application/x-directory", "text/plain", "mtime", "atime", "mode", "uid", "gid", "file-mtime", "file-atime",
+            "file-permissions", "file-owner", "file-group", "link-target", "100644", "100755", "40755", "FULL_OBJECT",
+            "CRC32", "CRC32C", "CRC64NVME");
+    private static final Map<String, Integer> POSITIONS = DICTIONARY.stream()
+            .collect(Collectors.toMap(word -> word, DICTIONARY::indexOf));
+
+    private ExtrasCodec() {}
+
+    public static byte[] encode(Extras extras, FormatLevel level) {
+        if (!level.isAtLeast(FormatLevel.V26)) {
+            return Cbor.encode(extras);
+        }
+        var out = new ByteArrayOutputStream(256);
+        out.write(COMPACT);
+        writePairs(out, extras.attributes().headers());
+        writePairs(out, extras.attributes().metadata());
+        writeNumber(out, extras.partSizes().size());
+        extras.partSizes().forEach(size -> writeNumber(out, size));
+        for (Checksum checksum : extras.checksums()) {
+            writeText(out, checksum.algorithm().name());
+            writeText(out, checksum.value());
+            writeText(out, checksum.kind().name());
+        }
+        return out.toByteArray();
+    }
+
+    /** Returns the CBOR form of stored attributes, which is the same at every format level. */
+    public static byte[] canonical(byte[] stored) {
+        return stored[0] == COMPACT ? Cbor.encode(decode(stored)) : stored;
+    }
+
+    public static Extras decode(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        if (in.get() != COMPACT) {
+            return Cbor.decode(bytes, Extras.class);
+        }
+        var attributes = new ObjectAttributes(readPairs(in), readPairs(in));
+        List<Long> partSizes = new ArrayList<>();
+        for (long left = readNumber(in); left > 0; left--) {
+            partSizes.add(readNumber(in));
+        }
+        List<Checksum> checksums = new ArrayList<>();
+        while (in.hasRemaining()) {
+            checksums.add(new Checksum(ChecksumAlgorithm.valueOf(readText(in)), readText(in),
+                    Checksum.Kind.valueOf(readText(in))));
+        }
+        return new Extras(attributes, checksums, partSizes);
+    }
+
+    private static void writePairs(ByteArrayOutputStream out, Map<String, String> sorted) {
+        writeNumber(out, sorted.size());
+        sorted.forEach((name, value) -> {
+            writeText(out, name);
+            writeText(out, value);
+        });
+    }
+
+    private static Map<String, String> readPairs(ByteBuffer in) {
+        Map<String, String> pairs = new TreeMap<>();
+        for (long left = readNumber(in); left > 0; left--) {
+            pairs.put(readText(in), readText(in));
+        }
+        return pairs;
+    }
+
+    private static void writeText(ByteArrayOutputStream out, String text) {
+        Integer word = POSITIONS.get(text);
+        if (word != null) {
+            writeNumber(out, -1L - word);
+        } else {
+            byte[] utf8 = Ids.utf8(text);
+            writeNumber(out, utf8.length);
+            out.writeBytes(utf8);
+        }
+    }
+
+    private static String readText(ByteBuffer in) {
+        int length = (int) readNumber(in);
+        if (length < 0) {
+            return DICTIONARY.get(-1 - length);
+        }
+        byte[] utf8 = new byte[length];
+        in.get(utf8);
+        return new String(utf8, StandardCharsets.UTF_8);
+    }
+
+    /** Writes a zigzag varint. */
+    private static void writeNumber(ByteArrayOutputStream out, long number) {
+        long rest = (number << 1) ^ (number >> 63);
+        for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
+            out.write((int) rest | 0x80);
+        }
+        out.write((int) rest);
+    }
+
+    private static long readNumber(ByteBuffer in) {
+        long zigzag = 0;
+        for (int shift = 0;; shift += 7) {
+            byte next = in.get();
+            zigzag |= (next & 0x7fL) << shift;
+            if (next >= 0) {
+                return (zigzag >>> 1) ^ -(zigzag & 1);
+            }
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.spillway.cluster.directory.container.version;
+
+import io.spillway.cluster.directory.container.ContainerSchema;
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.KeyRange;
+import io.spillway.cluster.directory.container.Transaction;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.object.FileTimes;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.RowWrite;
+
+/**
+ * The index of {@link FileTimes}: a row for each current version whose metadata names another time than the one it was created with. It
+ * only narrows the search for candidates, each of which is then judged by its metadata. So a file whose index is missing (below
+ * level 24) or not filled yet gives the same results, by reading more.
+ */
+public final class FileTimeTable {
+    /** The file time of version {@code v} in SQL; only where {@link #isComplete}. */
+    public static final String TIME = "coalesce((SELECT time FROM file_time WHERE version=v.version), v.created)";
+    /** One command indexes this many versions, which blocks writers for a few milliseconds. */
+    private static final int BACKFILL_BATCH_SIZE = 500;
+    private static final RowWrite REPLACE = RowWrite.into("REPLACE", "file_time", 3);
+
+    private FileTimeTable() {}
+
+    public static boolean isComplete(Database file) {
+        return ContainerSchema.FORMAT.levelOf(file).isAtLeast(FormatLevel.V24) && backfillPosition(file).isEmpty();
+    }
+
+    /** Returns the last indexed key, or empty if the backfill is complete. */
+    private static Optional<byte[]> backfillPosition(Database file) {
+        return file.one("SELECT position FROM fill WHERE name='file_time'",
+                row -> Objects.requireNonNullElse(row.bytesOrNull(1), new byte[0]));
+    }
+
+    /** Indexes a current version that is new or has new metadata. */
+    static void insert(Transaction tx, VersionRow version, Map<String, String> metadata) {
+        if (tx.header().level.isAtLeast(FormatLevel.V24)) {
+            FileTimes.mtime(metadata).map(Instant::toEpochMilli).filter(time -> time != version.created())
+                    .ifPresent(time -> tx.file().write(REPLACE, version.rawId(),
+                            version.keyBytes(), time));
+        }
+    }
+
+    /** Indexes a version that has become current, from its stored metadata. */
+    static void insert(Transaction tx, VersionRow version) {
+        if (version.value().attributes() != 0 && tx.header().level.isAtLeast(FormatLevel.V24)) {
+            insert(tx, version, VersionTable.metadata(tx.file(), version));
+        }
+    }
+
+    static void delete(Transaction tx, VersionRow version) {
+        if (version.value().attributes() != 0 && tx.header().level.isAtLeast(FormatLevel.V24)) {
+            tx.file().update("DELETE FROM file_time WHERE version=?", version.rawId());
+        }
+    }
+
+    /** Indexes the next page of current versions. */
+    public static Outcome backfill(Transaction tx) {
+        backfillPosition(tx.file()).ifPresent(after -> {
+            List<VersionRow> page = VersionTable.listRows(tx.file(), Ids.successor(after), KeyRange.AFTER_ALL_KEYS, BACKFILL_BATCH_SIZE);
+            page.forEach(version -> insert(tx, version));
+            if (page.size() < BACKFILL_BATCH_SIZE) {
+                tx.file().update("DELETE FROM fill WHERE name='file_time'");
+            } else {
+                tx.file().update("UPDATE fill SET position=? WHERE name='file_time'", page.getLast().keyBytes());
+            }
+        });
+        return new Outcome.Done();
+    }
+}

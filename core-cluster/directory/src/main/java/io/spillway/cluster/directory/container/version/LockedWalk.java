@@ -1,0 +1,97 @@
+package io.spillway.cluster.directory.container.version;
+
+import io.spillway.cluster.directory.container.Header;
+import io.spillway.cluster.directory.container.move.IntentCommands;
+import io.spillway.cluster.directory.container.Transaction;
+import io.spillway.cluster.directory.container.location.VerificationTable;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.api.name.ObjectKey;
+import io.spillway.cluster.api.object.ObjectLock;
+import io.spillway.cluster.api.transition.Intent.Generation;
+import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
+import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.sqlite.Database;
+
+/** Scans a container for locked versions in short reads: first the current versions, then the noncurrent ones. */
+public final class LockedWalk implements RemoteCalls.Cursor {
+    private static final int PAGE_SIZE = 500;
+
+    private final long now;
+    private final long passed;
+    private byte[] key = {};
+    private byte[] version = {};
+    private boolean former;
+    private boolean over;
+
+    /**
+     * @param now the group's time in milliseconds
+     * @param passed as {@link Transaction#safeTime}
+     */
+    @JsonCreator
+    public LockedWalk(@JsonProperty("now") long now, @JsonProperty("passed") long passed) {
+        this.now = now;
+        this.passed = passed;
+    }
+
+    /** Returns whether every version has been scanned. */
+    public boolean isOver() {
+        return over;
+    }
+
+    public Optional<ObjectKey> step(Database file) {
+        Transaction tx = readTransaction(file);
+        return nextPage(file).stream().filter(row -> row.value().lock().isInForce(tx)).map(VersionRow::key).findFirst();
+    }
+
+    /** The remote objects of the next versions that are under compliance retention, each with the latest end. */
+    public Map<RemoteObject, Instant> retained(Database file) {
+        Transaction tx = readTransaction(file);
+        Map<RemoteObject, Instant> retained = new HashMap<>();
+        for (VersionRow row : nextPage(file)) {
+            retention(tx, row).ifPresent(until -> VerificationTable.findByVersion(file, row.rawId()).ifPresent(
+                    held -> retained.merge(held.object(), until, BinaryOperator.maxBy(Comparator.naturalOrder()))));
+        }
+        return retained;
+    }
+
+    /** Returns the latest end of compliance retention among these versions, without advancing the scan. */
+    public Optional<Instant> retainedUntil(Database file, List<Generation> versions) {
+        Transaction tx = readTransaction(file);
+        return versions.stream().flatMap(one -> IntentCommands.findGeneration(tx, one).stream())
+                .flatMap(row -> retention(tx, row).stream()).max(Comparator.naturalOrder());
+    }
+
+    private static Optional<Instant> retention(Transaction tx, VersionRow row) {
+        VersionLock lock = row.value().lock();
+        return lock.terms().retention().filter(_ -> lock.hasComplianceRetention(tx)).map(ObjectLock.Retention::until);
+    }
+
+    private Transaction readTransaction(Database file) {
+        return new Transaction(file, Header.load(file), now, passed, now, Origin.APPLIANCE);
+    }
+
+    private List<VersionRow> nextPage(Database file) {
+        List<VersionRow> page = former
+                ? NoncurrentTable.listAfter(file, version, PAGE_SIZE)
+                : VersionTable.listAfter(file, key, version, PAGE_SIZE);
+        if (page.isEmpty()) {
+            over = former;
+            former = true;
+            version = new byte[0];
+            return page;
+        }
+        key = page.getLast().keyBytes();
+        version = page.getLast().rawId();
+        return page;
+    }
+}

@@ -1,0 +1,230 @@
+package io.spillway.cluster.directory.container.version;
+
+import io.spillway.cluster.directory.container.Ids;
+import io.spillway.cluster.directory.container.move.IntentTable;
+import io.spillway.cluster.directory.container.location.MetachunkTable;
+import io.spillway.cluster.directory.container.Transaction;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.spillway.cluster.directory.ContainerRows.WriteState;
+import io.spillway.cluster.directory.Metachunk;
+import io.spillway.cluster.directory.ObjectCommand.AbandonWrite;
+import io.spillway.cluster.directory.ObjectCommand.BeginWrite;
+import io.spillway.cluster.directory.ObjectCommand.StageMetachunks;
+import io.spillway.cluster.directory.Outcome;
+import io.spillway.cluster.directory.Refusal;
+import io.spillway.cluster.directory.WriteId;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.directory.sqlite.Row;
+import io.spillway.cluster.directory.sqlite.RowWrite;
+
+/**
+ * The state of each write. A committed write's row stays while a metachunk or garbage note references one of its chunk
+ * files, so that the orphan sweep spares them. An inline write has no row.
+ */
+public final class WriteTable {
+    private static final int OPEN = 0;
+    private static final int COMMITTED = 1;
+    private static final int ABANDONED = 2;
+    /** Any delayed commit of an aborted write arrives long before this. */
+    private static final Duration ABANDONED_RETENTION = Duration.ofDays(7);
+
+    private static final String SELECT = "SELECT id, state, live, time, crc FROM write ";
+    private static final RowWrite REPLACE = RowWrite.into("REPLACE", "write", 5);
+    private static final RowWrite DELETE = RowWrite.delete("write", "id");
+
+    private WriteTable() {}
+
+    public static void insert(Transaction tx, WriteId write, WriteState state, long live) {
+        int code = switch (state) {
+            case OPEN -> OPEN;
+            case COMMITTED -> COMMITTED;
+            case ABANDONED -> ABANDONED;
+            case UNKNOWN -> throw new IllegalArgumentException("an unknown write has no row");
+        };
+        tx.file().updateChecked("INSERT INTO write VALUES (?,?,?,?,?)", Ids.raw(write), code, live, tx.now());
+    }
+
+    public static WriteState state(Database file, WriteId write) {
+        return find(file, Ids.raw(write)).map(WriteRow::writeState).orElse(WriteState.UNKNOWN);
+    }
+
+    /** Returns the states of those writes that have a row. */
+    public static Map<WriteId, WriteState> states(Database file, List<WriteId> writes) {
+        Map<WriteId, WriteState> states = new HashMap<>();
+        file.allIn(SELECT + "WHERE id IN", WriteTable::read, writes.stream().map(Ids::raw).toList())
+                .forEach(stored -> states.put(new WriteId(stored.id), stored.writeState()));
+        return states;
+    }
+
+    private record WriteRow(String id, int state, long live, long time) {
+        WriteState writeState() {
+            return switch (state) {
+                case OPEN -> WriteState.OPEN;
+                case COMMITTED -> WriteState.COMMITTED;
+                default -> WriteState.ABANDONED;
+            };
+        }
+    }
+
+    private static Optional<WriteRow> find(Database file, byte[] write) {
+        return file.one(SELECT + "WHERE id=?", WriteTable::read, write);
+    }
+
+    private static WriteRow read(Row row) throws SQLException {
+        row.startChecksum();
+        WriteRow stored = new WriteRow(Ids.hex(row.bytes(1)), row.integer(2), row.number(3), row.number(4));
+        row.verifyChecksum("write", 5);
+        return stored;
+    }
+
+    /** Verifies that damage is not hiding a write's row, because the files of an unknown write are deleted. */
+    private static void requireUnknown(Database file, byte[] write) {
+        file.one(SELECT + "WHERE id<? ORDER BY id DESC LIMIT 1", WriteTable::read, write);
+        file.one(SELECT + "WHERE id>? ORDER BY id LIMIT 1", WriteTable::read, write);
+    }
+
+    private static void store(Transaction tx, byte[] write, int state, long live, long time) {
+        tx.file().writeChecked(REPLACE, write, state, live, time);
+    }
+
+    public static Outcome begin(Transaction tx, BeginWrite command) {
+        tx.file().updateChecked("INSERT INTO write VALUES (?,?,?,?,?)", Ids.raw(command.write()), OPEN, 0, tx.now());
+        return new Outcome.Done();
+    }
+
+    /** A metachunk staged again replaces the former, whose chunks nobody has read: they are garbage at once. */
+    public static Outcome stage(Transaction tx, StageMetachunks command) {
+        Optional<Refusal> refusal = refuseUnless(tx, command.write(), WriteState.OPEN);
+        if (refusal.isPresent()) {
+            return new Outcome.Refused(refusal.get());
+        }
+        byte[] write = Ids.raw(command.write());
+        for (Metachunk metachunk : command.metachunks()) {
+            int former = MetachunkTable.dropOne(tx, write, metachunk.index());
+            addReferences(tx, write, former);
+            MetachunkTable.insert(tx, write, write, metachunk);
+        }
+        return new Outcome.Done();
+    }
+
+    /** Returns the refusal for committing a write that was already aborted or committed. */
+    public static Optional<Refusal> refuseCommit(WriteState state) {
+        return switch (state) {
+            case UNKNOWN, OPEN -> Optional.empty();
+            case COMMITTED -> Optional.of(new Refusal.WriteCommitted());
+            case ABANDONED -> Optional.of(new Refusal.WriteAbandoned());
+        };
+    }
+
+    private static Optional<Refusal> refuseUnless(Transaction tx, WriteId write, WriteState wanted) {
+        WriteState state = state(tx.file(), write);
+        if (state == wanted) {
+            return Optional.empty();
+        }
+        return Optional.of(switch (state) {
+            case ABANDONED -> new Refusal.WriteAbandoned();
+            case COMMITTED -> new Refusal.WriteCommitted();
+            case OPEN, UNKNOWN -> new Refusal.WriteMismatch("write " + write + " was not begun");
+        });
+    }
+
+    /** Commits a write, and adds {@code metachunks} to its reference count. */
+    public static void commit(Transaction tx, byte[] write, int metachunks) {
+        if (metachunks == 0) {
+            tx.file().update("DELETE FROM write WHERE id=? AND live=0", write);
+            return;
+        }
+        store(tx, write, COMMITTED, referenceCount(tx, write) + metachunks, tx.now());
+    }
+
+    /** Commits a write that is known to have no row yet. */
+    public static void commitNew(Transaction tx, byte[] write, int metachunks) {
+        store(tx, write, COMMITTED, metachunks, tx.now());
+    }
+
+    private static long referenceCount(Transaction tx, byte[] write) {
+        return find(tx.file(), write).map(WriteRow::live).orElse(0L);
+    }
+
+    public static Outcome abandon(Transaction tx, AbandonWrite command) {
+        WriteState state = state(tx.file(), command.write());
+        if (state == WriteState.COMMITTED) {
+            return new Outcome.Refused(new Refusal.WriteCommitted());
+        }
+        if (state == WriteState.UNKNOWN) {
+            requireUnknown(tx.file(), Ids.raw(command.write()));
+        }
+        if (IntentTable.isRecalledBy(tx, command.write())) {
+            return new Outcome.Refused(new Refusal.WriteMismatch("an open recall owns write " + command.write()));
+        }
+        abandon(tx, command.write());
+        return new Outcome.Done();
+    }
+
+    /**
+     * Aborts a write. Only an open write has staged metachunks to drop; those under any other write's ID belong to an
+     * inline version with the same ID.
+     */
+    public static void abandon(Transaction tx, WriteId write) {
+        byte[] id = Ids.raw(write);
+        int staged = state(tx.file(), write) == WriteState.OPEN ? MetachunkTable.dropAll(tx, id) : 0;
+        store(tx, id, ABANDONED, referenceCount(tx, id) + staged, tx.now());
+    }
+
+    /**
+     * Aborts all open writes of a closing container. Their garbage notes keep the file until the chunks are deleted.
+     */
+    public static void abandonOpen(Transaction tx) {
+        for (byte[] write : tx.file().all("SELECT id FROM write WHERE state=? ORDER BY id", row -> row.bytes(1),
+                OPEN)) {
+            abandon(tx, new WriteId(Ids.hex(write)));
+        }
+    }
+
+    /**
+     * Aborts all open writes without recording garbage. They may have been committed after this backup, and their
+     * chunks may be an acknowledged object's only data.
+     */
+    public static void abortKeepingChunks(Transaction tx) {
+        tx.file().all("SELECT id FROM write WHERE state=? ORDER BY id", row -> row.bytes(1), OPEN)
+                .forEach(write -> abortKeepingChunks(tx, write));
+    }
+
+    static void abortKeepingChunks(Transaction tx, byte[] write) {
+        MetachunkTable.delete(tx, write);
+        find(tx.file(), write).ifPresent(stored -> store(tx, write, ABANDONED, stored.live, tx.now()));
+    }
+
+    public static void addReferences(Transaction tx, byte[] write, int chunks) {
+        if (chunks > 0) {
+            find(tx.file(), write)
+                    .ifPresent(stored -> store(tx, write, stored.state, stored.live + chunks, stored.time));
+        }
+    }
+
+    /** Counts one chunk of each write as gone for good. A committed write's row goes with its last chunk. */
+    public static void releaseReferences(Transaction tx, List<byte[]> writes) {
+        Map<String, WriteRow> rows = new HashMap<>();
+        tx.file().allIn(SELECT + "WHERE id IN", WriteTable::read, writes).forEach(row -> rows.put(row.id, row));
+        for (byte[] write : writes) {
+            WriteRow row = rows.remove(Ids.hex(write));
+            if (row != null) {
+                tx.file().write(DELETE, write);
+                if (row.live > 1 || row.state != COMMITTED) {
+                    store(tx, write, row.state, row.live - 1, row.time);
+                    rows.put(row.id, new WriteRow(row.id, row.state, row.live - 1, row.time));
+                }
+            }
+        }
+    }
+
+    public static void pruneAbandoned(Transaction tx) {
+        tx.file().update("DELETE FROM write WHERE state=2 AND time<?", tx.now() - ABANDONED_RETENTION.toMillis());
+    }
+}

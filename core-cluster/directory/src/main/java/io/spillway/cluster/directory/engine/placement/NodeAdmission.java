@@ -1,0 +1,89 @@
+package io.spillway.cluster.directory.engine.placement;
+
+import io.spillway.cluster.directory.engine.recovery.CopySources;
+import io.spillway.cluster.directory.engine.recovery.DirectoryCopy;
+import io.spillway.cluster.directory.engine.replica.GroupFolders;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.routing.GroupService;
+import io.spillway.cluster.directory.engine.routing.LeaderCalls;
+import io.spillway.cluster.directory.engine.port.MemberDirectory;
+import io.spillway.cluster.directory.engine.recovery.OtherMembers;
+import io.spillway.cluster.directory.engine.routing.RootView;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+import io.spillway.cluster.directory.Directory;
+import io.spillway.cluster.directory.command.RemoteCalls;
+import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.directory.topology.GroupMap.Node;
+import io.spillway.cluster.link.NodeAddress;
+import io.spillway.cluster.link.NodeClient;
+import io.spillway.cluster.link.RefusedCall;
+
+/** A node's side of its entry in the group map. */
+public final class NodeAdmission {
+    private NodeAdmission() {}
+
+    /** Asks the root's leader to list a new node. Returns false if the node must join the root instead. */
+    static boolean request(GroupFolders folders, GroupMember joining, List<NodeAddress> nodes, String replaced)
+            throws IOException {
+        try (OtherMembers others = new OtherMembers(joining)) {
+            LeaderCalls leader = RemoteCalls.client(LeaderCalls.class, request -> {
+                try (NodeClient.StreamedResponse answer = others.askLeader(nodes, GroupService.LEADER, request,
+                        Directory.PROPOSAL_TIMEOUT)) {
+                    return answer.body().readAllBytes();
+                }
+            });
+            new CopySources(others, nodes, () -> true).retry("Joining the cluster", () -> {
+                try {
+                    if (leader.admit(joining.node(), replaced)) {
+                        folders.writeSeeds(nodes);
+                    }
+                } catch (RefusedCall e) {
+                    // A format 23 leader has no group map.
+                    if (e.status() != RefusedCall.NOT_FOUND) {
+                        throw e;
+                    }
+                }
+            });
+            return !folders.seeds().isEmpty();
+        }
+    }
+
+    /** Rejects a replaced node at startup, and reports a changed role. */
+    public static void confirm(RootView root, GroupMap map) throws IOException {
+        if (root.isAlone()) {
+            return;
+        }
+        Node self = root.others().self().node();
+        Optional<Node> listed = map.node(self.id()).filter(node -> node.name().equals(self.name()));
+        if (listed.isEmpty() && root.map().exists()) {
+            throw new IOException(OtherMembers.REMOVED_MESSAGE);
+        }
+        if (listed.filter(node -> node.storageOnly() != self.storageOnly()).isPresent()) {
+            boolean _ = root.remote(GroupMap.ROOT).leader(Directory.PROPOSAL_TIMEOUT).admit(self, "");
+        }
+    }
+
+    /**
+     * Copies the directory of a group to a node that is to join it, before it is opened there. After that, {@link MemberDirectory#join}.
+     *
+     * @param members where the members of the group are
+     */
+    public static void copy(Path folder, GroupMember joining, List<NodeAddress> members) throws IOException {
+        try (OtherMembers others = new OtherMembers(joining)) {
+            CopySources sources = new CopySources(others, members, () -> true);
+            sources.retry("Copying the metadata", () -> new DirectoryCopy(sources, folder).run());
+        }
+    }
+
+    /** Prepares a new node's folder: the first three nodes {@link #copy} the root, and later ones are only listed in the group map. */
+    public static void prepareJoin(Path folder, GroupMember joining, List<NodeAddress> nodes, String replaced)
+            throws IOException {
+        if (!request(new GroupFolders(folder), joining, nodes, replaced)) {
+            copy(folder, joining, nodes);
+        }
+    }
+}

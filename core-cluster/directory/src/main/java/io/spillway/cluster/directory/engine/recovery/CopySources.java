@@ -1,0 +1,158 @@
+package io.spillway.cluster.directory.engine.recovery;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+
+import io.spillway.cluster.api.schedule.Waits;
+import io.spillway.cluster.link.NodeAddress;
+import io.spillway.cluster.link.NodeClient;
+import io.spillway.cluster.link.RefusedCall;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The members from which this node copies files. All of them keep their log under a lease, which is renewed while the
+ * copy advances, so that it survives a change of leader. Used by one thread.
+ */
+public final class CopySources {
+    private static final Logger LOG = LoggerFactory.getLogger(CopySources.class);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration RENEW_EVERY = DirectoryService.LEASE.dividedBy(10);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
+
+    /** Failures in a row without progress; an election or the restart of a node takes fewer. */
+    private static final int MAX_ATTEMPTS = 30;
+
+    private final OtherMembers others;
+    private final BooleanSupplier wanted;
+
+    /** The last one that sent a file comes first. */
+    private final LinkedHashSet<NodeAddress> members;
+    private OptionalLong leasedAt = OptionalLong.empty();
+    private int failures;
+
+    /** @param wanted polled as bytes arrive; false cancels the transfer */
+    public CopySources(OtherMembers others, List<NodeAddress> members, BooleanSupplier wanted) {
+        this.others = others;
+        this.wanted = wanted;
+        this.members = new LinkedHashSet<>(members);
+        this.members.removeIf(others::isSelf);
+    }
+
+    interface Step {
+        void run() throws IOException;
+    }
+
+    /** Repeats a step until it succeeds, or has failed too often since the last {@link #recordProgress}. */
+    public void retry(String what, Step step) throws IOException {
+        while (true) {
+            try {
+                step.run();
+                return;
+            } catch (IOException e) {
+                if (++failures >= MAX_ATTEMPTS || isRefusal(e, RefusedCall.FORBIDDEN) || !wanted.getAsBoolean()
+                        || !Waits.sleep(RETRY_PAUSE)) {
+                    throw new IOException(what + " failed: " + e.getMessage()
+                            + ". Check the other nodes, then repeat the command; it resumes", e);
+                }
+                LOG.warn("{} failed; retrying: {}", what, e.getMessage());
+            }
+        }
+    }
+
+    void recordProgress() {
+        failures = 0;
+    }
+
+    /** Takes or renews the lease, and learns of new members. */
+    void renewLease() {
+        leasedAt = OptionalLong.of(System.nanoTime());
+        List<NodeAddress> _ = callMembers(List.copyOf(members), DirectoryService.HOLD);
+    }
+
+    String holder() {
+        return others.self().name();
+    }
+
+    /** A member that misses both attempts keeps its log and dropped files until the lease expires. */
+    public void release() {
+        List<NodeAddress> missed = callMembers(List.copyOf(members), DirectoryService.RELEASE);
+        List<NodeAddress> _ = callMembers(missed, DirectoryService.RELEASE);
+    }
+
+    /** Returns the members that did not answer. */
+    private List<NodeAddress> callMembers(List<NodeAddress> recipients, String path) {
+        List<NodeAddress> missed = new ArrayList<>();
+        for (NodeAddress member : recipients) {
+            try {
+                new String(
+                        others.client(member).call("GET", others.path(path + "?name=" + holder()), new byte[0],
+                                LEASE_TIMEOUT),
+                        StandardCharsets.UTF_8)
+                        .lines().map(NodeAddress::parse).filter(address -> !others.isSelf(address))
+                        .forEach(members::add);
+            } catch (IOException e) {
+                LOG.debug("{} does not answer {}", member, path, e);
+                missed.add(member);
+            }
+        }
+        return missed;
+    }
+
+    NodeClient.StreamedResponse askLeader(String path) throws IOException {
+        return others.askLeader(List.copyOf(members), path, TIMEOUT);
+    }
+
+    /**
+     * Fetches a file from any member that has it intact.
+     *
+     * @param applied the entry that the file must have reached
+     * @param have the last entry that changed the file which is there already
+     * @throws RefusedCall with GONE if the leader has no usable file either, with NOT_FOUND if it runs format 23
+     */
+    public void fetch(String name, long applied, OptionalLong have, Path file) throws IOException {
+        String path = DirectoryService.SNAPSHOT + "?file=" + name + "&applied=" + applied
+                + (have.isPresent() ? "&have=" + have.getAsLong() : "");
+        IOException failure = new ConnectException("there is no other node");
+        for (NodeAddress member : List.copyOf(members)) {
+            try (NodeClient.StreamedResponse answer = others.client(member).open("GET", others.path(path), new byte[0],
+                    TIMEOUT)) {
+                FileTransfer.receive(name, answer.body(), file, this::onBytesReceived);
+                members.addFirst(member);
+                return;
+            } catch (IOException e) {
+                failure = OtherMembers.moreInformative(failure, e);
+            }
+        }
+        throw failure;
+    }
+
+    private void onBytesReceived() throws IOException {
+        if (!wanted.getAsBoolean()) {
+            throw new InterruptedIOException("this node is stopping");
+        }
+        if (leasedAt.isPresent()) {
+            leaseIfDue();
+        }
+    }
+
+    public void leaseIfDue() {
+        if (leasedAt.isEmpty() || System.nanoTime() - leasedAt.getAsLong() > RENEW_EVERY.toNanos()) {
+            renewLease();
+        }
+    }
+
+    public static boolean isRefusal(IOException failure, int status) {
+        return failure instanceof RefusedCall refused && refused.status() == status;
+    }
+}

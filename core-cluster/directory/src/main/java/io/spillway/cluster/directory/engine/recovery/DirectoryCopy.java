@@ -1,0 +1,226 @@
+package io.spillway.cluster.directory.engine.recovery;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.file.FileTrees;
+import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.container.ContainerFiles;
+import io.spillway.cluster.directory.group.WorkIndex;
+import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.directory.raft.ReplicatedLog;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.directory.sqlite.Database;
+import io.spillway.cluster.link.NodeClient;
+import io.spillway.cluster.link.RefusedCall;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies the directory from other members, file by file, into a staging folder, and then puts that in its place.
+ *
+ * <p>Each file is as of some moment after the copy's base position. A crash leaves the same: the log is applied from
+ * there, and each file skips what it has. An interrupted copy resumes after its last complete file while the leader
+ * keeps the log since the base. Otherwise it takes a new base, and fetches only the files that have changed.
+ */
+public final class DirectoryCopy {
+    public static final String COMPLETE_MARKER = "copied";
+
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryCopy.class);
+    private static final String RAFT = "raft";
+    private static final String CHECKPOINT = "checkpoint";
+    private static final Duration REPORT_EVERY = Duration.ofSeconds(30);
+
+    private final CopySources sources;
+    private final Path folder;
+    private final Path staging;
+
+    /** @param folder the directory's folder, which must be closed or absent */
+    public DirectoryCopy(CopySources sources, Path folder) {
+        this.sources = sources;
+        this.folder = folder;
+        this.staging = staging(folder);
+    }
+
+    /** The work index and all buckets up to {@code done} have reached the base. Losing this file only costs time. */
+    private record Checkpoint(LogPosition base, String done) {
+        private static final Pattern TEXT = Pattern.compile("(\\d+) (-?\\d+) (\\w*)\n");
+
+        static Optional<Checkpoint> read(Path file) throws IOException {
+            return Optional
+                    .of(TEXT.matcher(Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : ""))
+                    .filter(Matcher::matches)
+                    .map(text -> new Checkpoint(
+                            new LogPosition(Long.parseLong(text.group(1)), Long.parseLong(text.group(2))),
+                            text.group(3)));
+        }
+
+        void write(Path file) throws IOException {
+            Files.writeString(file, base.term() + " " + base.index() + " " + done + "\n");
+        }
+    }
+
+    /** @param durable the leader has every later entry, and the files of buckets that were dropped later */
+    private record LeaderLog(LogPosition applied, long durable) {}
+
+    public static Path staging(Path folder) {
+        return folder.resolveSibling(folder.getFileName() + "-copy");
+    }
+
+    /** The old directory stays as it is until the copy is complete. */
+    public void run() throws IOException {
+        finishInstall(folder);
+        sources.renewLease();
+        try {
+            install(folder, fetchAll());
+        } catch (RefusedCall e) {
+            if (e.status() != RefusedCall.NOT_FOUND) {
+                throw e;
+            }
+            try (NodeClient.StreamedResponse copy = sources.askLeader(DirectoryService.COPY)) {
+                Format23Copy.receive(copy.body(), folder);
+            }
+        }
+    }
+
+    private LogPosition fetchAll() throws IOException {
+        LeaderLog leader = leaderLog();
+        Optional<Checkpoint> resumed = Checkpoint.read(staging.resolve(CHECKPOINT))
+                .filter(last -> last.base.index() >= leader.durable);
+        Checkpoint from = resumed.orElse(new Checkpoint(leader.applied, ""));
+        long base = from.base.index();
+        if (resumed.isEmpty() || !Files.exists(staging.resolve(FileTransfer.INDEX))) {
+            sources.fetch(FileTransfer.INDEX, base, OptionalLong.empty(), staging.resolve(FileTransfer.INDEX));
+            from.write(staging.resolve(CHECKPOINT));
+        }
+        fetchBuckets(from);
+        sources.fetch(FileTransfer.NAMESPACE, base, OptionalLong.empty(), staging.resolve(FileTransfer.NAMESPACE));
+        boolean _ = fetchIfPresent(FileTransfer.RESTORED, base, OptionalLong.empty(),
+                staging.resolve(FileTransfer.RESTORED));
+        if (leaderLog().durable > base) {
+            throw new IOException(
+                    "the leader has not kept the Raft log since the copy began; if this repeats, give it more disk space or heap");
+        }
+        return from.base;
+    }
+
+    private LeaderLog leaderLog() throws IOException {
+        try (NodeClient.StreamedResponse answer = sources.askLeader(DirectoryService.POSITION + "?name=" + sources.holder())) {
+            ByteBuffer numbers = ByteBuffer.wrap(answer.body().readAllBytes());
+            return new LeaderLog(new LogPosition(numbers.getLong(), numbers.getLong()), numbers.getLong());
+        }
+    }
+
+    /** The log creates the buckets that the work index does not list yet. */
+    private void fetchBuckets(Checkpoint from) throws IOException {
+        List<ContainerRef> buckets;
+        try (WorkIndex index = WorkIndex.open(staging.resolve(FileTransfer.INDEX), false)) {
+            buckets = index.containersWithFiles();
+        }
+        Path containers = Files.createDirectories(staging.resolve("containers"));
+        Set<Path> current = new HashSet<>();
+        long reported = System.nanoTime();
+        for (ContainerRef ref : buckets) {
+            Path file = ContainerFiles.pathOf(containers, ref);
+            if (ref.value().compareTo(from.done) <= 0 && Files.exists(file)) {
+                current.add(file);
+            } else if (fetchIfPresent(ref.value(), from.base.index(), appliedIndex(file, ref), file)) {
+                current.add(file);
+                new Checkpoint(from.base, ref.value()).write(staging.resolve(CHECKPOINT));
+                sources.recordProgress();
+            } else {
+                LOG.warn("No reachable node has an intact file of bucket {}; continuing without it", ref);
+            }
+            if (System.nanoTime() - reported > REPORT_EVERY.toNanos()) {
+                reported = System.nanoTime();
+                LOG.info("Copied the metadata of {} of {} buckets", current.size(), buckets.size());
+            }
+        }
+        try (Stream<Path> files = Files.walk(containers)) {
+            for (Path leftover : files.filter(file -> Files.isRegularFile(file) && !current.contains(file)).toList()) {
+                Files.delete(leftover);
+            }
+        }
+    }
+
+    private static OptionalLong appliedIndex(Path file, ContainerRef ref) {
+        try (ContainerFile earlier = ContainerFile.open(file, ref)) {
+            return OptionalLong.of(earlier.appliedIndex());
+        } catch (DamagedFileException _) {
+            return OptionalLong.empty();
+        }
+    }
+
+    private boolean fetchIfPresent(String name, long base, OptionalLong have, Path file) throws IOException {
+        try {
+            sources.fetch(name, base, have, file);
+            return true;
+        } catch (RefusedCall e) {
+            if (e.status() != RefusedCall.GONE) {
+                throw e;
+            }
+            if (Files.deleteIfExists(file)) {
+                Database.syncFolderOf(file);
+            }
+            return false;
+        }
+    }
+
+    /** Replaces the directory by the staged files. The member's last vote stays. */
+    static void install(Path folder, LogPosition base) throws IOException {
+        Path staging = staging(folder);
+        FileTrees.delete(staging.resolve(RAFT));
+        if (Files.exists(folder.resolve(RAFT))) {
+            copyTree(folder.resolve(RAFT), staging.resolve(RAFT));
+        }
+        ReplicatedLog.resetAfter(staging.resolve(RAFT), base);
+        FileTrees.walk(staging).forEach(Database::sync);
+        Files.deleteIfExists(staging.resolve(CHECKPOINT));
+        // The marker is written last, so after a power cut it proves that everything else is on disk.
+        Files.writeString(staging.resolve(COMPLETE_MARKER), "");
+        Database.syncFolderOf(staging.resolve(COMPLETE_MARKER));
+        finishInstall(folder);
+    }
+
+    /** Moves a complete staged copy into place, including one left by a crash. */
+    public static void finishInstall(Path folder) throws IOException {
+        Path fresh = staging(folder);
+        Path former = folder.resolveSibling(folder.getFileName() + "-former");
+        if (Files.exists(fresh.resolve(COMPLETE_MARKER))) {
+            if (Files.exists(folder)) {
+                FileTrees.delete(former);
+                Files.move(folder, former, StandardCopyOption.ATOMIC_MOVE);
+            }
+            Files.move(fresh, folder, StandardCopyOption.ATOMIC_MOVE);
+            Database.syncFolderOf(folder);
+            Files.delete(folder.resolve(COMPLETE_MARKER));
+        }
+        FileTrees.delete(folder.resolve(FileTransfer.SCRATCH));
+        FileTrees.delete(former);
+    }
+
+    private static void copyTree(Path from, Path to) throws IOException {
+        try (Stream<Path> tree = Files.walk(from)) {
+            for (Path path : tree.toList()) {
+                // The old log segments are no longer needed.
+                if (!path.getFileName().toString().startsWith("log_")) {
+                    Files.copy(path, to.resolve(from.relativize(path)));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,213 @@
+package io.spillway.cluster.directory.engine.recovery;
+
+import io.spillway.cluster.directory.engine.ContainerCreation;
+import io.spillway.cluster.directory.engine.replica.DirectoryGroup;
+import io.spillway.cluster.directory.engine.replica.Flusher;
+import io.spillway.cluster.directory.engine.replica.GroupFiles;
+import io.spillway.cluster.directory.engine.GroupMember;
+import io.spillway.cluster.directory.engine.placement.Groups;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+import io.spillway.cluster.api.change.ContainerRef;
+import io.spillway.cluster.api.change.Origin;
+import io.spillway.cluster.directory.command.CommandCodec;
+import io.spillway.cluster.directory.command.Operation;
+import io.spillway.cluster.directory.container.ContainerFile;
+import io.spillway.cluster.directory.raft.LogPosition;
+import io.spillway.cluster.directory.sqlite.DamagedFileException;
+import io.spillway.cluster.directory.topology.GroupMap;
+import io.spillway.cluster.link.NodeAddress;
+import io.spillway.cluster.link.NodeCall;
+import io.spillway.cluster.link.RefusedCall;
+
+/** Handles directory calls from other members. Any member serves file snapshots; only the leader serves the rest. */
+public final class DirectoryService implements NodeCall.Service {
+    public static final String PATH = "/directory/";
+    public static final String READ_INDEX = PATH + "read-index";
+    public static final String PROPOSE = PATH + "propose";
+    public static final String CONTAINER = PATH + "container";
+    public static final String COPY = PATH + "copy";
+    static final String FILE = PATH + "file";
+    static final String JOIN = PATH + "join";
+    public static final String MEMBER = PATH + "member";
+    static final String HOLD = PATH + "hold";
+    static final String RELEASE = PATH + "release";
+    static final String POSITION = PATH + "position";
+    public static final String SNAPSHOT = PATH + "snapshot";
+    static final String INTACT = PATH + "intact";
+
+    /** How long the log is retained for a stalled copy: long enough to restart its node. */
+    static final Duration LEASE = Duration.ofMinutes(10);
+
+    /** This lease duration is for holders on this node, which release their lease explicitly. */
+    static final Duration UNTIL_RELEASED = Duration.ofDays(365);
+    /** Larger than any encoded operation. */
+    private static final int MAX_REQUEST_BYTES = 4 << 20;
+
+    private final DirectoryGroup group;
+    private final ContainerCreation containers;
+    private final Groups groups;
+
+    public DirectoryService(DirectoryGroup group, ContainerCreation containers, Groups groups) {
+        this.groups = groups;
+        this.group = group;
+        this.containers = containers;
+    }
+
+    @Override
+    public void serve(NodeCall call) throws IOException {
+        switch (call.path()) {
+            case HOLD -> {
+                LogPosition _ = group.flusher().leaseLog(holder(call), LEASE);
+                call.respond(200, group.members().stream().map(member -> GroupMember.addressOf(member) + "\n")
+                        .collect(Collectors.joining()).getBytes(StandardCharsets.UTF_8));
+            }
+            case RELEASE -> {
+                group.flusher().release(holder(call));
+                call.respond(200, new byte[0]);
+            }
+            case INTACT -> {
+                requireApplied(call);
+                call.respond(200, FileRepairs.encodeLocalState(group, new ContainerRef(call.parameter("file").orElse(""))));
+            }
+            case SNAPSHOT -> sendSnapshot(call);
+            default -> serveAsLeader(call);
+        }
+    }
+
+    private static String holder(NodeCall call) {
+        return call.parameter("name").orElse("");
+    }
+
+    private void serveAsLeader(NodeCall call) throws IOException {
+        if (!group.leads()) {
+            throw new RefusedCall(RefusedCall.CONFLICT, "this node is not the leader");
+        }
+        switch (call.path()) {
+            case READ_INDEX -> call.respond(200, group.readIndex().encode());
+            case PROPOSE -> {
+                Operation operation = operation(call);
+                call.respond(200, CommandCodec.encode(group.proposals().propose(operation.id(),
+                        operation.origin().orElse(Origin.APPLIANCE),
+                        operation.command(), requestedTimeout(call))));
+            }
+            case CONTAINER -> call.respond(200, CommandCodec.encode(containers.begin(operation(call).command())));
+            case POSITION -> {
+                LogPosition applied = group.flusher().leaseLog(holder(call), LEASE);
+                call.respond(200, ByteBuffer.allocate(3 * Long.BYTES).putLong(applied.term()).putLong(applied.index())
+                        .putLong(group.log().durable().index()).array());
+            }
+            case COPY -> sendFormat23Copy(call);
+            case FILE -> sendFormat23File(call);
+            case JOIN -> join(call);
+            case MEMBER -> call.respond(200, Boolean.toString(groups.isListed(holder(call)))
+                    .getBytes(StandardCharsets.US_ASCII));
+            default -> throw new RefusedCall(RefusedCall.NOT_FOUND, "the directory has no " + call.path());
+        }
+    }
+
+    private static Operation operation(NodeCall call) throws IOException {
+        byte[] body = call.body().readNBytes(MAX_REQUEST_BYTES);
+        try {
+            return CommandCodec.decodeOperation(body);
+        } catch (RuntimeException e) {
+            throw new RefusedCall(RefusedCall.BAD_REQUEST, "this release cannot decode the operation: " + e.getMessage());
+        }
+    }
+
+    private static Duration requestedTimeout(NodeCall call) {
+        return Duration.ofMillis(Long.parseLong(call.parameter("patience").orElse("1000")));
+    }
+
+    private void sendSnapshot(NodeCall call) throws IOException {
+        requireApplied(call);
+        String name = call.parameter("file").orElse("");
+        Path folder = group.settings().folder();
+        GroupFiles files = group.files();
+        FileTransfer.Snapshot snapshot;
+        switch (name) {
+            case FileTransfer.INDEX -> snapshot = files.index().logged()::copyTo;
+            case FileTransfer.NAMESPACE -> snapshot = files.namespace().logged()::copyTo;
+            case FileTransfer.RESTORED -> {
+                if (!Files.exists(folder.resolve(name))) {
+                    throw missingFileError(name);
+                }
+                snapshot = (copy, _) -> Files.copy(folder.resolve(name), copy);
+            }
+            default -> {
+                ContainerRef ref = new ContainerRef(name);
+                if (Long.toString(appliedIndex(files, ref)).equals(call.parameter("have").orElse(""))) {
+                    call.respond(200, FileTransfer.unchanged());
+                    return;
+                }
+                snapshot = files.snapshot(ref);
+            }
+        }
+        FileTransfer.send(name,
+                (copy, wanted) -> snapshot.writeTo(copy,
+                        () -> wanted.getAsBoolean() && group.diskSpace().refusalOfGrowth().isEmpty()),
+                folder, call.respond());
+    }
+
+    private long appliedIndex(GroupFiles files, ContainerRef ref) throws RefusedCall {
+        // Opening a file that this member has yet to create would quarantine it.
+        if (!files.containers().exists(ref)) {
+            throw missingFileError(ref.value());
+        }
+        try {
+            return files.containers().use(ref, ContainerFile::appliedIndex);
+        } catch (DamagedFileException _) {
+            throw missingFileError(ref.value());
+        }
+    }
+
+    /** Only the leader reports a file as gone, because a follower may just be behind. */
+    private RefusedCall missingFileError(String name) {
+        return new RefusedCall(group.leads() ? RefusedCall.GONE : RefusedCall.CONFLICT,
+                "the other node has no intact file " + name);
+    }
+
+    private void requireApplied(NodeCall call) throws RefusedCall {
+        long applied = Long.parseLong(call.parameter("applied").orElse("0"));
+        if (group.appliedIndex() < applied && !group.awaitApplied(applied, requestedTimeout(call))) {
+            throw new RefusedCall(RefusedCall.BUSY, "this node has not applied entry " + applied + " yet");
+        }
+    }
+
+    private void sendFormat23Copy(NodeCall call) throws IOException {
+        String holder = UUID.randomUUID().toString();
+        Flusher flusher = group.flusher();
+        try {
+            Format23Copy.send(group.settings().folder(), group.files(), flusher.leaseLog(holder, UNTIL_RELEASED),
+                    call.respond());
+        } finally {
+            LogPosition _ = flusher.leaseLog(holder, LEASE);
+        }
+    }
+
+    private void sendFormat23File(NodeCall call) throws IOException {
+        requireApplied(call);
+        Format23Copy.sendOne(group.settings().folder(),
+                group.files().snapshot(new ContainerRef(call.parameter("ref").orElse(""))), call.respond());
+    }
+
+    /** Adds a node that has a copy of the directory, in place of another one if that is named. */
+    private void join(NodeCall call) throws IOException {
+        String name = call.parameter("name").orElse("");
+        NodeAddress address = NodeAddress.parse(call.parameter("address").orElse(""));
+        String replaced = call.parameter("replaces").orElse("");
+        try {
+            groups.join(new GroupMap.Node(name, address.toString(), false), replaced);
+        } catch (IOException e) {
+            throw new RefusedCall(RefusedCall.INTERNAL_ERROR, String.valueOf(e.getMessage()));
+        }
+        call.respond(200, "joined".getBytes(StandardCharsets.UTF_8));
+    }
+}

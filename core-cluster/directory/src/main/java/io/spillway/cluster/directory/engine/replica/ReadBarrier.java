@@ -1,0 +1,78 @@
+package io.spillway.cluster.directory.engine.replica;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+import io.spillway.cluster.directory.raft.CoalescedRead;
+import io.spillway.cluster.directory.raft.ProposalOutcomeUnknown;
+import io.spillway.cluster.directory.raft.ReplicatedLog;
+import io.spillway.cluster.link.RefusedCall;
+/**
+ * The fast path of a follower's linearizable read: one call for the leader's read index, which this node has usually applied already.
+ * Ratis' own ReadIndex also costs a heartbeat. The caller uses that whenever this path proves nothing.
+ */
+public final class ReadBarrier {
+    /** Bounds the wait for a leader that may be frozen. */
+    public static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private final CoalescedRead<Optional<Index>> leaderIndex;
+
+    /** Selects the state that must be current before the caller reads. */
+    public enum Scope {
+        EVERYTHING,
+        /** Everything except newly written objects, parts and usage notes. */
+        SETTINGS
+    }
+
+    /** The log indexes that a node must have applied to read each scope. */
+    public record Index(long everything, long settings) {
+        /** Confirms with the quorum first, so it is valid even if this node has just lost its leadership. */
+        static Index current(ReplicatedLog log, GroupApplier applier) throws RefusedCall {
+            try {
+                log.awaitCurrent(TIMEOUT);
+            } catch (ProposalOutcomeUnknown e) {
+                throw new RefusedCall(RefusedCall.BUSY, String.valueOf(e.getMessage()));
+            }
+            long applied = log.appliedIndex();
+            return new Index(applied, Math.min(applied, applier.settingsIndex()));
+        }
+
+        public static Index decode(byte[] bytes) {
+            ByteBuffer buffer = ByteBuffer.wrap(bytes);
+            return new Index(buffer.getLong(), buffer.getLong());
+        }
+
+        public byte[] encode() {
+            return ByteBuffer.allocate(2 * Long.BYTES).putLong(everything).putLong(settings).array();
+        }
+    }
+
+    /** @param askLeader blocks; empty if the leader gave no index */
+    ReadBarrier(Supplier<Optional<Index>> askLeader) {
+        leaderIndex = new CoalescedRead<>(() -> CompletableFuture.supplyAsync(askLeader, Thread::startVirtualThread),
+                TIMEOUT);
+    }
+
+    /** Whether this follower has applied all changes in the scope that any node acknowledged before this call. */
+    boolean passes(ReplicatedLog log, Scope scope) {
+        if (log.leads() || scope == Scope.EVERYTHING && log.hasUnapplied()) {
+            return false;
+        }
+        try {
+            return leaderIndex.read().get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS).filter(
+                    index -> log.appliedIndex() >= (scope == Scope.SETTINGS ? index.settings : index.everything))
+                    .isPresent();
+        } catch (ExecutionException | TimeoutException _) {
+            return false;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}
