@@ -27,10 +27,10 @@ import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.backup.BackupScheduler;
-import io.spillway.tiering.target.admin.KeyRotation;
-import io.spillway.tiering.target.admin.KeyRotation.Changed;
-import io.spillway.tiering.target.admin.TargetAdministration;
-import io.spillway.tiering.target.admin.TargetAdministration.TargetDescription;
+import io.spillway.tiering.targets.admin.KeyRotation;
+import io.spillway.tiering.targets.admin.KeyRotation.Changed;
+import io.spillway.tiering.targets.admin.TargetAdministration;
+import io.spillway.tiering.targets.admin.TargetAdministration.TargetDescription;
 
 /** The keys that bytes in targets are encrypted with. */
 @Controller("/v1")

@@ -19,11 +19,11 @@ import io.spillway.appliance.admin.AccessFilter.Needs;
 import io.spillway.appliance.credentials.AdminKeys.Role;
 import io.spillway.cluster.api.job.JobRefusedException;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tier.targets.Targets.Evacuation;
 import io.spillway.tiering.TierException;
-import io.spillway.tiering.target.LineSpeeds;
-import io.spillway.tiering.target.admin.EvacuationJobs;
-import io.spillway.tiering.target.admin.Evacuations;
+import io.spillway.tiering.targets.LineSpeeds;
+import io.spillway.tiering.targets.admin.EvacuationJobs;
+import io.spillway.tiering.targets.admin.Evacuations;
 import org.jspecify.annotations.Nullable;
 
 /** Emptying a target into another one. */

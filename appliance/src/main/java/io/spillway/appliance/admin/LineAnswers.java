@@ -2,7 +2,7 @@ package io.spillway.appliance.admin;
 
 import io.spillway.admin.LineAnswer;
 import io.spillway.cloud.api.probe.LineSpeed;
-import io.spillway.tiering.target.LineSpeeds;
+import io.spillway.tiering.targets.LineSpeeds;
 
 /** Measured lines as the API shows them. */
 final class LineAnswers {

@@ -47,7 +47,7 @@ import io.spillway.tiering.policy.BackgroundScans.State;
 import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyPlans.Planned;
 import io.spillway.tiering.policy.PolicyRegistry;
-import io.spillway.tiering.target.LineSpeeds;
+import io.spillway.tiering.targets.LineSpeeds;
 
 /** Plans and applies policy changes. Every change needs a plan. */
 @Controller("/v1/policy-plans")

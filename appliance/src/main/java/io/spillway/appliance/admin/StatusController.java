@@ -33,7 +33,7 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.alarm.AlarmNotice;
 import io.spillway.tier.engine.TieringEngine;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Targets;
 import io.spillway.tiering.alarm.ActiveAlarms;
 import io.spillway.tiering.backup.BackupSchedule;
 import io.spillway.tiering.backup.BackupScheduler;
@@ -41,7 +41,7 @@ import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.MeteredTransitions.Moves;
 import io.spillway.tiering.status.TierStatistics;
-import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.targets.admin.TargetAdministration;
 
 /** Reports the status of the appliance. */
 @Controller("/v1/status")

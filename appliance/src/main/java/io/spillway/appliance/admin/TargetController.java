@@ -38,20 +38,20 @@ import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
-import io.spillway.tier.target.Compression;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Compression;
+import io.spillway.tier.targets.Targets;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.cost.price.PriceCatalog;
 import io.spillway.tiering.policy.PolicyRegistry;
-import io.spillway.tiering.target.LineSpeeds;
-import io.spillway.tiering.target.OpenTargets;
-import io.spillway.tiering.target.TargetBudget;
-import io.spillway.tiering.target.TargetRequest;
-import io.spillway.tiering.target.admin.TargetAdministration;
-import io.spillway.tiering.target.admin.TargetAdministration.TargetDescription;
-import io.spillway.tiering.target.admin.TargetForks;
-import io.spillway.tiering.target.admin.TargetReferences;
+import io.spillway.tiering.targets.LineSpeeds;
+import io.spillway.tiering.targets.OpenTargets;
+import io.spillway.tiering.targets.TargetBudget;
+import io.spillway.tiering.targets.TargetRequest;
+import io.spillway.tiering.targets.admin.TargetAdministration;
+import io.spillway.tiering.targets.admin.TargetAdministration.TargetDescription;
+import io.spillway.tiering.targets.admin.TargetForks;
+import io.spillway.tiering.targets.admin.TargetReferences;
 
 /** Targets of the tier. */
 @Controller("/v1/targets")

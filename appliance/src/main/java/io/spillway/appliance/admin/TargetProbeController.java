@@ -28,11 +28,11 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.TierException;
-import io.spillway.tiering.target.LineSpeeds;
-import io.spillway.tiering.target.admin.TargetAdministration;
-import io.spillway.tiering.target.admin.TargetAdministration.TargetDescription;
-import io.spillway.tiering.target.admin.TargetProbes;
-import io.spillway.tiering.target.admin.TargetProbes.Probe;
+import io.spillway.tiering.targets.LineSpeeds;
+import io.spillway.tiering.targets.admin.TargetAdministration;
+import io.spillway.tiering.targets.admin.TargetAdministration.TargetDescription;
+import io.spillway.tiering.targets.admin.TargetProbes;
+import io.spillway.tiering.targets.admin.TargetProbes.Probe;
 import org.jspecify.annotations.Nullable;
 
 /** Whether targets can be used. */

@@ -33,7 +33,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.tiering.status.TierStatistics;
-import io.spillway.tiering.target.LineSpeeds;
+import io.spillway.tiering.targets.LineSpeeds;
 import io.spillway.transfer.TransferException.Refused;
 import io.spillway.transfer.job.TransferJob;
 import org.jspecify.annotations.Nullable;

@@ -16,7 +16,7 @@ import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.text.DataSize;
 import io.spillway.cluster.api.text.Plural;
 import io.spillway.tier.restore.RestoreReport;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.TargetRequest;
 
 /** Describes what a restore could not recover, with remedies. */
 final class RestoreProblems {

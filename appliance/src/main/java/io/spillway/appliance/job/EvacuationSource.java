@@ -4,7 +4,7 @@ import java.util.List;
 
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.line.meter.TransferId;
-import io.spillway.tiering.target.admin.EvacuationJobs;
+import io.spillway.tiering.targets.admin.EvacuationJobs;
 import jakarta.inject.Singleton;
 
 /** Evacuations of targets. */

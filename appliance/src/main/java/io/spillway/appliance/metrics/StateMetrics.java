@@ -62,8 +62,8 @@ import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.MeteredTransitions.Moves;
 import io.spillway.tiering.status.TierStatistics;
-import io.spillway.tiering.target.OpenTargets;
-import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.targets.OpenTargets;
+import io.spillway.tiering.targets.admin.TargetAdministration;
 import io.spillway.transfer.job.TransferJob;
 import io.spillway.transfer.job.TransferJobs;
 

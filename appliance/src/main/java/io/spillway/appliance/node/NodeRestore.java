@@ -65,9 +65,9 @@ import io.spillway.tiering.TierException;
 import io.spillway.tiering.backup.BackupSchedule;
 import io.spillway.tiering.keys.RecoveredKeys;
 import io.spillway.tiering.status.LostObjectList;
-import io.spillway.tiering.target.PackCheck;
-import io.spillway.tiering.target.RestoreSource;
-import io.spillway.tiering.target.RestoreTargets;
+import io.spillway.tiering.targets.PackCheck;
+import io.spillway.tiering.targets.RestoreSource;
+import io.spillway.tiering.targets.RestoreTargets;
 
 /**
  * Rebuilds the data directory of a lost node. The identity is written last, so an interrupted restore cannot be

@@ -29,11 +29,11 @@ import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
-import io.spillway.tiering.target.TargetDiscovery;
-import io.spillway.tiering.target.TargetProviders;
-import io.spillway.tiering.target.TargetRateLimit;
-import io.spillway.tiering.target.TargetRequest;
-import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.targets.TargetDiscovery;
+import io.spillway.tiering.targets.TargetProviders;
+import io.spillway.tiering.targets.TargetRateLimit;
+import io.spillway.tiering.targets.TargetRequest;
+import io.spillway.tiering.targets.admin.TargetAdministration;
 import jakarta.inject.Singleton;
 
 /** Targets, under the names of the options of {@code target add}. */

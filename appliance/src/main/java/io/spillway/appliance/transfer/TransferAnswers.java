@@ -17,7 +17,7 @@ import io.spillway.admin.TransferAnswer.Report;
 import io.spillway.admin.TransferAnswer.RuleEffect;
 import io.spillway.admin.TransferAnswer.Volume;
 import io.spillway.cluster.api.text.DataSize;
-import io.spillway.tiering.target.LineSpeeds;
+import io.spillway.tiering.targets.LineSpeeds;
 import io.spillway.transfer.Finding;
 import io.spillway.transfer.Tally;
 import io.spillway.transfer.Tally.Amount;

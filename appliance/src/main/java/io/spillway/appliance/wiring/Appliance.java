@@ -56,8 +56,8 @@ import io.spillway.tiering.insights.Insights;
 import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyScheduler;
 import io.spillway.tiering.status.ServiceAlarms;
-import io.spillway.tiering.target.MountMonitor;
-import io.spillway.tiering.target.admin.EvacuationJobs;
+import io.spillway.tiering.targets.MountMonitor;
+import io.spillway.tiering.targets.admin.EvacuationJobs;
 
 /** A running node: a Micronaut context with the beans of this package's factories. */
 public final class Appliance implements AutoCloseable {

@@ -15,7 +15,7 @@ import io.spillway.replication.SitePairs;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.read.CloudRemoteChunks;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
-import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.targets.OpenTargets;
 import jakarta.inject.Singleton;
 
 /**

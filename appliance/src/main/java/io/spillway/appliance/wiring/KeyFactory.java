@@ -28,8 +28,8 @@ import io.spillway.keys.MasterKeyRotation;
 import io.spillway.keys.MasterKeySource;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.alert.ChannelStore;
-import io.spillway.tiering.target.OpenTargets;
-import io.spillway.tiering.target.admin.KeyRotation;
+import io.spillway.tiering.targets.OpenTargets;
+import io.spillway.tiering.targets.admin.KeyRotation;
 import io.spillway.transfer.job.JobStore;
 import jakarta.inject.Singleton;
 

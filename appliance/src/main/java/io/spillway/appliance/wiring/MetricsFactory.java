@@ -37,7 +37,7 @@ import io.spillway.tiering.cost.promise.Promises;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.TierStatistics;
-import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.targets.admin.TargetAdministration;
 import jakarta.inject.Singleton;
 
 /** Assembles the Prometheus metrics and the history. */

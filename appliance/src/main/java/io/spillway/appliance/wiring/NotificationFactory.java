@@ -20,7 +20,7 @@ import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.alarm.ActiveAlarms;
 import io.spillway.tiering.status.TierStatistics;
-import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.targets.admin.TargetAdministration;
 import jakarta.inject.Singleton;
 
 /** Assembles the delivery of bucket events and alerts. */

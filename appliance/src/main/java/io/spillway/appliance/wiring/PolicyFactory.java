@@ -33,9 +33,9 @@ import io.spillway.tiering.policy.RunConditions;
 import io.spillway.tiering.status.LocalCapacity;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.TierStatistics;
-import io.spillway.tiering.target.LineSpeeds;
-import io.spillway.tiering.target.OpenTargets;
-import io.spillway.tiering.target.TargetProviders;
+import io.spillway.tiering.targets.LineSpeeds;
+import io.spillway.tiering.targets.OpenTargets;
+import io.spillway.tiering.targets.TargetProviders;
 import jakarta.inject.Singleton;
 
 /** Assembles policies, their runs and plans, and cost estimates. */

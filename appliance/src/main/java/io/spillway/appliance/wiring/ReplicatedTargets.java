@@ -19,7 +19,7 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.replication.site.LocalTargets;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.LostVersions;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.TargetRequest;
 
 /** Gives site replication access to this site's targets and their encryption keys. */
 public record ReplicatedTargets(NamespaceName namespace, TargetRecords records, AccountKeys accountKeys,

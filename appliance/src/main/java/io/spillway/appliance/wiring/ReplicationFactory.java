@@ -44,7 +44,7 @@ import io.spillway.tiering.backup.BackupScheduler;
 import io.spillway.tiering.policy.LifecyclePauseTable;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyTable;
-import io.spillway.tiering.target.admin.TargetTables;
+import io.spillway.tiering.targets.admin.TargetTables;
 import jakarta.inject.Singleton;
 
 /** Assembles replication to a second site. */

@@ -22,17 +22,17 @@ import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.timeline.Timelines;
 import io.spillway.tiering.policy.PolicyRegistry;
-import io.spillway.tiering.target.LineSpeeds;
-import io.spillway.tiering.target.MountMonitor;
-import io.spillway.tiering.target.OpenTargets;
-import io.spillway.tiering.target.TargetBudget;
-import io.spillway.tiering.target.TargetProviders;
-import io.spillway.tiering.target.admin.EvacuationJobs;
-import io.spillway.tiering.target.admin.Evacuations;
-import io.spillway.tiering.target.admin.TargetAdministration;
-import io.spillway.tiering.target.admin.TargetForks;
-import io.spillway.tiering.target.admin.TargetReferences;
-import io.spillway.tiering.target.admin.TargetTables;
+import io.spillway.tiering.targets.LineSpeeds;
+import io.spillway.tiering.targets.MountMonitor;
+import io.spillway.tiering.targets.OpenTargets;
+import io.spillway.tiering.targets.TargetBudget;
+import io.spillway.tiering.targets.TargetProviders;
+import io.spillway.tiering.targets.admin.EvacuationJobs;
+import io.spillway.tiering.targets.admin.Evacuations;
+import io.spillway.tiering.targets.admin.TargetAdministration;
+import io.spillway.tiering.targets.admin.TargetForks;
+import io.spillway.tiering.targets.admin.TargetReferences;
+import io.spillway.tiering.targets.admin.TargetTables;
 import jakarta.inject.Singleton;
 
 /** Assembles the targets and their administration. */

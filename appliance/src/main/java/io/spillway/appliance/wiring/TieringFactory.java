@@ -39,9 +39,9 @@ import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.ObjectHistory;
 import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.status.TierStatistics;
-import io.spillway.tiering.target.LineSpeeds;
-import io.spillway.tiering.target.OpenTargets;
-import io.spillway.tiering.target.admin.Evacuations;
+import io.spillway.tiering.targets.LineSpeeds;
+import io.spillway.tiering.targets.OpenTargets;
+import io.spillway.tiering.targets.admin.Evacuations;
 import jakarta.inject.Singleton;
 
 /** Assembles the tiering engine, backups, recalls and statistics. */

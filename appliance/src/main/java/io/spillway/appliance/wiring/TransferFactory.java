@@ -23,7 +23,7 @@ import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;
 import io.spillway.tiering.status.LocalCapacity;
 import io.spillway.tiering.status.MeteredTransitions;
-import io.spillway.tiering.target.TargetProviders;
+import io.spillway.tiering.targets.TargetProviders;
 import io.spillway.transfer.bucket.Tiering;
 import io.spillway.transfer.folder.AllowedFolders;
 import io.spillway.transfer.folder.FolderList;

@@ -31,7 +31,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.directory.engine.port.RegistryDirectory;
 import io.spillway.policy.Policy;
 import io.spillway.policy.check.CheckResult;
-import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tier.targets.Targets.Evacuation;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.status.TierStatistics;
 import org.junit.jupiter.api.AfterEach;

@@ -59,7 +59,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.object.KeyRights;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.tiering.TierException;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 
 import io.spillway.cli.tiering.TargetOptions;
 import io.spillway.cluster.api.format.FormatLevel;
-import io.spillway.tiering.target.TargetDiscovery;
-import io.spillway.tiering.target.TargetProviders;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.TargetDiscovery;
+import io.spillway.tiering.targets.TargetProviders;
+import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

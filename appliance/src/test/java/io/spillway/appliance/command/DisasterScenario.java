@@ -32,7 +32,7 @@ import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.keys.RecoveryKey;
 import io.spillway.policy.check.CheckResult;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -20,7 +20,7 @@ import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tiering.status.TierStatistics;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -12,7 +12,7 @@ import io.spillway.appliance.wiring.TierOnDisk;
 import io.spillway.cluster.api.job.JobState;
 import io.spillway.tiering.backup.BackupRun;
 import io.spillway.tiering.backup.BackupScheduler;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

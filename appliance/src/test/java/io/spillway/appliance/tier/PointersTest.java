@@ -49,7 +49,7 @@ import io.spillway.policy.check.CheckResult;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.status.BucketProgress;
 import io.spillway.replication.transport.PeerCall;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -28,7 +28,7 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tiering.cost.promise.Promises;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -23,7 +23,7 @@ import io.spillway.policy.Policy;
 import io.spillway.policy.Rule.Action;
 import io.spillway.policy.check.CheckResult;
 import io.spillway.tiering.status.ObjectHistory;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -25,10 +25,10 @@ import io.spillway.statistics.Statistics;
 import io.spillway.statistics.UsageLedger;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.status.TierStatistics;
-import io.spillway.tiering.target.TargetBudget;
-import io.spillway.tiering.target.TargetRateLimit;
-import io.spillway.tiering.target.TargetRequest;
-import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.targets.TargetBudget;
+import io.spillway.tiering.targets.TargetRateLimit;
+import io.spillway.tiering.targets.TargetRequest;
+import io.spillway.tiering.targets.admin.TargetAdministration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

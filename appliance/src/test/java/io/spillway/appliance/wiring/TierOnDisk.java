@@ -105,12 +105,12 @@ import io.spillway.tiering.recall.Recalls;
 import io.spillway.tiering.status.MeteredTransitions;
 import io.spillway.tiering.status.ObjectHistory;
 import io.spillway.tiering.status.TierStatistics;
-import io.spillway.tiering.target.LineSpeeds;
-import io.spillway.tiering.target.admin.EvacuationJobs;
-import io.spillway.tiering.target.admin.Evacuations;
-import io.spillway.tiering.target.admin.KeyRotation;
-import io.spillway.tiering.target.admin.TargetAdministration;
-import io.spillway.tiering.target.admin.TargetForks;
+import io.spillway.tiering.targets.LineSpeeds;
+import io.spillway.tiering.targets.admin.EvacuationJobs;
+import io.spillway.tiering.targets.admin.Evacuations;
+import io.spillway.tiering.targets.admin.KeyRotation;
+import io.spillway.tiering.targets.admin.TargetAdministration;
+import io.spillway.tiering.targets.admin.TargetForks;
 
 /** A cluster of one node in a folder and the tier over it, as the appliance puts them together, without its doors. */
 public final class TierOnDisk implements AutoCloseable {

@@ -46,8 +46,8 @@ import io.spillway.tier.run.PolicyRun;
 import io.spillway.tier.run.RunControl;
 import io.spillway.tier.run.RunRequest;
 import io.spillway.tier.run.Spending;
-import io.spillway.tier.target.Compression;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Compression;
+import io.spillway.tier.targets.Target;
 
 /**
  * Fills a bucket and has a policy look at it, first at everything, then each hour at what has come of age. What is due is

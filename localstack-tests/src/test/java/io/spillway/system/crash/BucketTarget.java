@@ -14,7 +14,7 @@ import io.spillway.cloud.s3.S3Settings;
 import io.spillway.cloud.s3.S3Target;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.node.TestTarget;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** A bucket as the target of a test's node, with parts as small as S3 allows. */
 public class BucketTarget implements TestTarget {

@@ -26,9 +26,9 @@ import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cluster.api.account.Secret;
 import io.spillway.system.command.CommandProcess;
-import io.spillway.tiering.target.RestoreSource;
-import io.spillway.tiering.target.TargetProviders;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.RestoreSource;
+import io.spillway.tiering.targets.TargetProviders;
+import io.spillway.tiering.targets.TargetRequest;
 import picocli.CommandLine;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -7,7 +7,7 @@ import io.spillway.cluster.api.job.RecurringJobSettings;
 import io.spillway.cluster.api.job.RecurringJobs;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.line.pace.Throttle;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Targets;
 
 /** Runs the audit of each target as a recurring job, one target at a time. */
 public final class AuditJobs extends RecurringJobs {

@@ -19,9 +19,9 @@ import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.backup.BackupCheck;
 import io.spillway.tier.journal.IntentJournal;
-import io.spillway.tier.target.TargetCircuitBreaker;
-import io.spillway.tier.target.TargetWatch;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.TargetCircuitBreaker;
+import io.spillway.tier.targets.TargetWatch;
+import io.spillway.tier.targets.Targets;
 
 /**
  * The audit's dependencies.

@@ -18,7 +18,7 @@ import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** The persistent progress of one target's audit. It is thread-safe. */
 final class AuditState {

@@ -30,7 +30,7 @@ import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.encryption.DecryptingReader.ClearPack;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.proof.RemoteVerifier;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** Verifies remote objects by digest, by a sample read, or by a full read. */
 final class AuditVerifier {

@@ -29,8 +29,8 @@ import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.backup.BackupCheck;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.UndeleteLookup;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.UndeleteLookup;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

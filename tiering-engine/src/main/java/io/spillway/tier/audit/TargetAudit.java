@@ -45,7 +45,7 @@ import io.spillway.tier.fault.Step;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.protect.CopyJobs;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 import io.spillway.tier.timeline.Timelines;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

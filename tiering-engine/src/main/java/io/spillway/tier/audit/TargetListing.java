@@ -11,7 +11,7 @@ import io.spillway.cloud.api.CloudKey;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.Item;
 import io.spillway.cloud.api.Listing.ListCursor;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** Iterates over a target's listing, one key at a time. */
 final class TargetListing {

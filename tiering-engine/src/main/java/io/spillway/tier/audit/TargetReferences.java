@@ -24,7 +24,7 @@ import io.spillway.tier.audit.AuditBudget.DayTotals;
 import io.spillway.tier.audit.ReferenceSorter.Reference;
 import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.proof.RemoteVerifier;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

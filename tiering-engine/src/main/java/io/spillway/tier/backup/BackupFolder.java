@@ -23,7 +23,7 @@ import io.spillway.tier.encryption.EncryptedSource;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.proof.RemoteVerifier;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** The backups of one file in one target. */
 record BackupFolder(Target target, String folder, Failpoints failpoints, LockedBackups locked, Instant retentionCutoff) {

@@ -14,7 +14,7 @@ import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.name.ClusterId;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** Reads the listing of all buckets' backups in a target once, in the order of their references, a page at a time. */
 final class BackupListing {

@@ -38,8 +38,8 @@ import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.BucketEpochs;
 import io.spillway.tier.pack.CompressedFile;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.Targets;
 
 /**
  * Uploads a backup of a metadata file, verifies it, records it, and prunes the backups that it replaces, in that order.

@@ -9,9 +9,9 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.ContainerBackups;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.TargetCircuitBreaker;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.TargetCircuitBreaker;
+import io.spillway.tier.targets.Targets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -16,7 +16,7 @@ import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.line.meter.Work;
 import io.spillway.tier.backup.BackupReport.Outcome;
 import io.spillway.tier.backup.BackupReport.Failure;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /**
  * Backs up every active container to one target, and the namespace last so that it lists all backed-up containers. An

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudRemover.Removal;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** Remembers old backups that a target has locked, so that their deletion is not retried before the lock expires. */
 final class LockedBackups {

@@ -10,8 +10,8 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cluster.api.change.ContainerRef;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.schedule.Peers;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.Targets;
 
 /**
  * Delegates each file's backup to its group's leader, because two nodes that backed up one file would prune each

@@ -24,8 +24,8 @@ import io.spillway.tier.move.MovePipeline;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.run.ProtectedBuckets;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.TargetCircuitBreaker;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.TargetCircuitBreaker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

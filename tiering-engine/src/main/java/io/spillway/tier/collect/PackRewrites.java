@@ -21,7 +21,7 @@ import io.spillway.policy.price.Tariff;
 import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.move.MovePipeline;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /**
  * Compacts a pack by moving its live objects into a new one, when its dead bytes are due for erasure or earlier if that

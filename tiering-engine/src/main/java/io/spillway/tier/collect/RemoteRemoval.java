@@ -25,7 +25,7 @@ import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.pack.NativeName;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** Deletes exactly the objects that garbage notes name from one target. An instance serves one pass on one thread. */
 final class RemoteRemoval {

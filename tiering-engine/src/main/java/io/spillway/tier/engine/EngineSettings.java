@@ -9,7 +9,7 @@ import io.spillway.tier.audit.AuditSettings;
 import io.spillway.tier.backup.BackupCheck;
 import io.spillway.tier.collect.CollectSettings;
 import io.spillway.tier.move.MoveSettings;
-import io.spillway.tier.target.TargetWatch;
+import io.spillway.tier.targets.TargetWatch;
 import io.spillway.tier.timeline.Timeline;
 
 /**

@@ -28,8 +28,8 @@ import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.run.GovernedContainers;
 import io.spillway.tier.run.PressureRelief;
 import io.spillway.tier.schedule.TransitionScheduler;
-import io.spillway.tier.target.TargetCircuitBreaker;
-import io.spillway.tier.target.TargetWatch;
+import io.spillway.tier.targets.TargetCircuitBreaker;
+import io.spillway.tier.targets.TargetWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

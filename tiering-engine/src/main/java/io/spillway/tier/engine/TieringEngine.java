@@ -91,8 +91,8 @@ import io.spillway.tier.run.Spending;
 import io.spillway.tier.schedule.PendingRestores;
 import io.spillway.tier.schedule.ReleaseWorkers;
 import io.spillway.tier.schedule.TransitionScheduler;
-import io.spillway.tier.target.TargetCircuitBreaker;
-import io.spillway.tier.target.TargetWatch;
+import io.spillway.tier.targets.TargetCircuitBreaker;
+import io.spillway.tier.targets.TargetWatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -26,7 +26,7 @@ import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.tier.run.LocalPool;
 import io.spillway.tier.run.PolicyVersions;
 import io.spillway.tier.schedule.Leadership;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Targets;
 
 /**
  * The engine's dependencies.

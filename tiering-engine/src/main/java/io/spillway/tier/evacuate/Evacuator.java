@@ -28,10 +28,10 @@ import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.line.pace.Backoff;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.TargetCircuitBreaker;
-import io.spillway.tier.target.Targets;
-import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.TargetCircuitBreaker;
+import io.spillway.tier.targets.Targets;
+import io.spillway.tier.targets.Targets.Evacuation;
 
 /**
  * Plans the moves out of evacuating targets, in batches. It stores no progress, because the directory shows what

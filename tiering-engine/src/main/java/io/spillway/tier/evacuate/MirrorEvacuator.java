@@ -35,9 +35,9 @@ import io.spillway.tier.evacuate.Evacuator.Directory;
 import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.move.MovePipeline;
 import io.spillway.tier.move.PairRoute;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.Targets;
-import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.Targets;
+import io.spillway.tier.targets.Targets.Evacuation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -18,9 +18,9 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Metachunks;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.evacuate.Evacuator.Directory;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.Targets;
-import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.Targets;
+import io.spillway.tier.targets.Targets.Evacuation;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -17,7 +17,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.tier.target.UndeleteLookup;
+import io.spillway.tier.targets.UndeleteLookup;
 
 /** Lists the kept versions whose bytes are damaged or gone, wherever they were. */
 public record LostVersions(Readability readability) {

@@ -21,9 +21,9 @@ import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.TargetWatch;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.TargetWatch;
+import io.spillway.tier.targets.Targets;
 
 /** What is known of packs: audit findings, failed reads, destroyed keys, and targets that are removed or down. */
 public record PackEvidence(RemoteObjects objects, Targets targets, TargetWatch watch, InstantSource clock) {

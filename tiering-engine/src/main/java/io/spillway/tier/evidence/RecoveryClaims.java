@@ -32,8 +32,8 @@ import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.tier.backup.BackupCheck;
 import io.spillway.tier.backup.BackupName;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.TargetCircuitBreaker;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.TargetCircuitBreaker;
 
 /**
  * Decides whether the evidence supports a bucket's published recovery point. A fault that concerns the whole restore

@@ -41,7 +41,7 @@ import io.spillway.cluster.api.transition.Transitions.SharedPack;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.pace.MoveThrottle;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /**
  * Plans and advances intents, with failpoints around each step.

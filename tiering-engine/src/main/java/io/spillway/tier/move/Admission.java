@@ -19,10 +19,10 @@ import io.spillway.cluster.api.transition.TransitionState.Abandonable;
 import io.spillway.cluster.api.transition.TransitionState.Planned;
 import io.spillway.line.Lane;
 import io.spillway.line.Line;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.TargetCircuitBreaker;
-import io.spillway.tier.target.Targets;
-import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.TargetCircuitBreaker;
+import io.spillway.tier.targets.Targets;
+import io.spillway.tier.targets.Targets.Evacuation;
 
 /** The pipeline's select stage: decides whether a batch may go to its target now, how large it is, and how many run. */
 public final class Admission {

@@ -22,7 +22,7 @@ import io.spillway.tier.encryption.ObjectKeys;
 import io.spillway.tier.journal.BucketEpochs;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** Creates upload attempts. Each has a unique remote key, except in the native layout. */
 public final class Attempts {

@@ -13,7 +13,7 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackIdentity;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** Small object versions of one bucket on their way through the pipeline, with the memory that they occupy. */
 final class Batch implements AutoCloseable {

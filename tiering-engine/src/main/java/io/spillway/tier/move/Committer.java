@@ -27,7 +27,7 @@ import io.spillway.cluster.api.transition.Transitions.SharedPack;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.run.PolicyGate;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** The pipeline's commit stage for uploads: evaluates the policy again, and points versions at their remote copies. */
 public record Committer(IntentJournal journal, PolicyGate gate, MoveSettings settings, InstantSource time) {

@@ -30,7 +30,7 @@ import io.spillway.tier.pack.PackContentException;
 import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.pack.PackName;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /**
  * Moves batches of object versions. Each kind of move is the same stages with different ends:

@@ -4,7 +4,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.spillway.cloud.api.CloudException;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /**
  * Verifies each target's owner marker once per scan. After a takeover, this node may upload until its scan ends. That

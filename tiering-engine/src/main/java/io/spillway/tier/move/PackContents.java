@@ -24,7 +24,7 @@ import io.spillway.tier.pack.MalformedPackException;
 import io.spillway.tier.pack.PackBytes;
 import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.pack.PackReader;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /**
  * The select stage for work on an existing pack: finds the versions that still point into it. The pack's own index

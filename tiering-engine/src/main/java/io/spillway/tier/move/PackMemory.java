@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.spillway.line.meter.Wait;
 import io.spillway.line.meter.Work;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /**
  * Bounds the batches that are encoded, decoded or held in memory at once. If routes that hang have taken the whole

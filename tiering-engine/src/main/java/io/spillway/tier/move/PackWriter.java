@@ -19,7 +19,7 @@ import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackContentException;
 import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.pack.PackLayout;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** The pipeline's encode stage: verifies and compresses small objects into the buffer of one pack. Not thread-safe. */
 final class PackWriter implements SourceReader.Sink, AutoCloseable {

@@ -15,8 +15,8 @@ import io.spillway.line.BulkInput;
 import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.pack.PackReader;
-import io.spillway.tier.target.RemotePack;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.RemotePack;
+import io.spillway.tier.targets.Target;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a version's bytes from its remote object. The caller verifies them against the directory. */

@@ -30,7 +30,7 @@ import io.spillway.tier.fault.Step;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.proof.RemoteVerifier;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

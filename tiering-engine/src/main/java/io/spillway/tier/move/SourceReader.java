@@ -31,9 +31,9 @@ import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackContentException;
 import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.read.BatchReader;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.TargetCircuitBreaker;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.TargetCircuitBreaker;
+import io.spillway.tier.targets.Targets;
 
 /**
  * The pipeline's read stage: delivers the data of a batch from targets or local volumes. Whatever the bulk read cannot

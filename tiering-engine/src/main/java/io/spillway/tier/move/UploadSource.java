@@ -26,7 +26,7 @@ import io.spillway.tier.pack.Pack;
 import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackContentException;
 import io.spillway.tier.pack.PackLayout;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 import org.jspecify.annotations.Nullable;
 
 /**

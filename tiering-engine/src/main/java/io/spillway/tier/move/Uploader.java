@@ -30,7 +30,7 @@ import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackContent;
 import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.proof.RemoteVerifier;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /**
  * The pipeline's write and verify stages for a pack of small objects. Such an upload is never resumed: a garbage note

@@ -9,8 +9,8 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.Former;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.Targets;
 
 /** Verifies that an object's previous location in a target is intact, before metadata points back to it. */
 public record PreviousLocationCheck(RemoteObjects objects, Targets targets, InstantSource clock) {

@@ -15,7 +15,7 @@ import io.spillway.cloud.api.StoredObject;
 import io.spillway.cluster.api.object.ObjectStat;
 import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** Verifies remote objects by the length and checksum that their target reports. */
 public final class RemoteVerifier {

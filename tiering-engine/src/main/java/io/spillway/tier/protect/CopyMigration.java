@@ -20,7 +20,7 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.tier.evidence.KeptVersions;
 import io.spillway.tier.run.PolicyGate;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /**
  * Uploads a bucket's protecting copies again when they are in a target that its policy no longer names. Each old copy

@@ -11,7 +11,7 @@ import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.cluster.api.name.Shell;
 import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Targets;
 
 /** The two alarms of a bucket: its recovery point is behind, and a wave of overwrites or deletes. */
 public final class ProtectionAlarms {

@@ -18,8 +18,8 @@ import io.spillway.tier.retention.HistoryLocks;
 import io.spillway.tier.run.LocalPool;
 import io.spillway.tier.run.PolicyVersions;
 import io.spillway.tier.schedule.Leadership;
-import io.spillway.tier.target.TargetCircuitBreaker;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.TargetCircuitBreaker;
+import io.spillway.tier.targets.Targets;
 
 /**
  * The dependencies of continuous protection.

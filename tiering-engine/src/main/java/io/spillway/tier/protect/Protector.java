@@ -23,7 +23,7 @@ import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Protection;
 import io.spillway.tier.run.GovernedContainers;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

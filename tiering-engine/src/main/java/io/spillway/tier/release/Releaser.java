@@ -34,9 +34,9 @@ import io.spillway.tier.proof.PreviousLocationCheck;
 import io.spillway.tier.proof.RemoteVerifier;
 import io.spillway.tier.retention.RetentionKeeper;
 import io.spillway.tier.run.PolicyGate;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.TargetCircuitBreaker;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.TargetCircuitBreaker;
+import io.spillway.tier.targets.Targets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

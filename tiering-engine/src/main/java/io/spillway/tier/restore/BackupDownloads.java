@@ -22,7 +22,7 @@ import io.spillway.tier.backup.FileSource;
 import io.spillway.tier.backup.BackgroundRequest;
 import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.proof.RemoteVerifier;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /**
  * Downloads backups and verifies them against the target's checksums. Large ones use concurrent ranges. Expected small

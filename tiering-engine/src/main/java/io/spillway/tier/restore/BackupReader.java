@@ -19,7 +19,7 @@ import io.spillway.tier.encryption.DecryptingReader;
 import io.spillway.tier.encryption.DecryptingReader.MissingKeyException;
 import io.spillway.tier.pack.CompressedFile;
 import io.spillway.tier.restore.RestoreReport.UnusableBackup;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** Fetches backups from a target, verifies and decrypts them, and merges their chains. For one thread. */
 public final class BackupReader {

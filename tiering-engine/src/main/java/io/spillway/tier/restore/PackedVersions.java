@@ -22,8 +22,8 @@ import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.pack.PackReader;
-import io.spillway.tier.target.RemotePack;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.RemotePack;
+import io.spillway.tier.targets.Target;
 
 /** An in-memory index of the object versions in a target's packs, built from the packs alone. */
 public final class PackedVersions {

@@ -29,7 +29,7 @@ import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.restore.BackupSources.LocatedBackup;
 import io.spillway.tier.restore.BackupSources.OpenTarget;
 import io.spillway.tier.restore.RestoreReport.UnusableBackup;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /**
  * Restores a lost node's metadata from its targets. It changes only their owner epoch, and only just before it installs

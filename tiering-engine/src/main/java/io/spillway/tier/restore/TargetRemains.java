@@ -35,9 +35,9 @@ import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.pack.PackLayout;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.pack.PackReader;
-import io.spillway.tier.target.RemotePack;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.RemotePack;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.Targets;
 
 /** Searches all targets for the backups and packs of a bucket whose metadata is lost. */
 public record TargetRemains(Targets targets, ClusterId cluster, RemoteRemains.Bucket bucket,

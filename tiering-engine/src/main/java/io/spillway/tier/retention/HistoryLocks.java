@@ -25,8 +25,8 @@ import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.run.ProtectedBuckets;
 import io.spillway.tier.run.ProtectedBuckets.Bucket;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.TargetCircuitBreaker;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.TargetCircuitBreaker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

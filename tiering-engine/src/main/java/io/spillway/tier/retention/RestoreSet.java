@@ -19,7 +19,7 @@ import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.backup.StoredBackups;
 import io.spillway.tier.retention.TargetLocks.Outcome;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /**
  * What a restore needs of one target to bring back one bucket, besides its packs: a backup of the bucket that knows them, a backup of the

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudRef.ExactRef;
 import io.spillway.cloud.api.CloudRetention.ObjectLockSupport;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 

@@ -15,7 +15,7 @@ import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
 import io.spillway.policy.fact.Truth;
 import io.spillway.policy.predicate.MemoryEvaluation;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Targets;
 
 /** Decides which inline objects may leave the premises in a bucket's backup. */
 public record InlineHolds(PolicyVersions policies, Targets targets, FormatLevels levels, Peers peers, Clock clock) {

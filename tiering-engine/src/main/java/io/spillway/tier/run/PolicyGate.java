@@ -28,7 +28,7 @@ import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.evaluation.Verdict;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.fact.Facts.Place;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Targets;
 
 /**
  * Re-evaluates the policy at commit: its current version must still choose the same action, at the later of now and the

@@ -41,8 +41,8 @@ import io.spillway.policy.predicate.MemoryEvaluation;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.run.RunningCopies.Obstacle;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.Targets;
 
 /**
  * One run of a policy, on one thread. It works page by page, in constant memory.

@@ -11,8 +11,8 @@ import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.policy.Protection;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.Targets;
 
 /** The buckets that policies protect to a target. */
 public record ProtectedBuckets(PolicyVersions policies, Candidates candidates, Targets targets, Peers peers) {

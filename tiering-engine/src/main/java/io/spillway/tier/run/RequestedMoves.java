@@ -21,8 +21,8 @@ import io.spillway.policy.Rule.Action;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.Targets;
 
 /** Moves that clients ask for by writing an object with a storage class. */
 public record RequestedMoves(Candidates candidates, IntentJournal journal, Targets targets,

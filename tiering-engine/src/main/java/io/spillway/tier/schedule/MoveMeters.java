@@ -13,7 +13,7 @@ import io.spillway.line.meter.TransferId.Kind;
 import io.spillway.line.meter.TransferMeter;
 import io.spillway.line.meter.TransferMeters;
 import io.spillway.line.meter.Work;
-import io.spillway.tier.target.Targets.Evacuation;
+import io.spillway.tier.targets.Targets.Evacuation;
 
 /** Assigns moves to the transfers that operators watch. */
 public final class MoveMeters {

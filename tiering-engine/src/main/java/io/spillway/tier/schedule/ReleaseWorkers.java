@@ -21,9 +21,9 @@ import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.release.ReleaseCount;
 import io.spillway.tier.release.Releaser;
 import io.spillway.tier.run.PressureRelief;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.TargetCircuitBreaker;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.TargetCircuitBreaker;
+import io.spillway.tier.targets.Targets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -30,7 +30,7 @@ import io.spillway.tier.pace.MoveThrottle;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.release.ReleaseCount;
 import io.spillway.tier.run.PolicyGate;
-import io.spillway.tier.target.TargetCircuitBreaker;
+import io.spillway.tier.targets.TargetCircuitBreaker;
 
 /**
  * Starts the moves, recalls and releases that the journal's open intents call for.

@@ -17,7 +17,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.tier.backup.BackupKeys;
 import io.spillway.tier.backup.BackupName;
 import io.spillway.tier.backup.StoredBackups;
-import io.spillway.tier.target.OwnershipCheck;
+import io.spillway.tier.targets.OwnershipCheck;
 import io.spillway.tier.timeline.TimelineFolder.BranchEnd;
 import io.spillway.tier.timeline.TimelineFolder.Contents;
 import io.spillway.tier.timeline.TimelineFolder.Dispute;

@@ -23,7 +23,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
 import io.spillway.cluster.api.state.StateKind;
 import io.spillway.cluster.api.state.TypedTable;
-import io.spillway.tier.target.TargetWatch;
+import io.spillway.tier.targets.TargetWatch;
 import io.spillway.tier.timeline.TimelineFolder.BranchEnd;
 import io.spillway.tier.timeline.TimelineFolder.Contents;
 import io.spillway.tier.timeline.TimelineFolder.Dispute;

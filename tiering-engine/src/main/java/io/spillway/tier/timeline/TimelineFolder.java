@@ -22,7 +22,7 @@ import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.Listing;
 import io.spillway.cloud.api.UploadJournal.InMemoryUploadJournal;
 import io.spillway.cluster.api.name.ClusterId;
-import io.spillway.tier.target.OwnershipCheck;
+import io.spillway.tier.targets.OwnershipCheck;
 
 /** The empty objects whose names record a cluster's timeline in a target (docs/internals/formats/target-owner.md). */
 record TimelineFolder(CloudStore store, ClusterId cluster) {

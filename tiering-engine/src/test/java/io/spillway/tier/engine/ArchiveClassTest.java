@@ -31,8 +31,8 @@ import io.spillway.tier.node.ArchivingCloud;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
-import io.spillway.tier.target.Compression;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Compression;
+import io.spillway.tier.targets.Target;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -30,7 +30,7 @@ import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.Policies;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.run.RunRequest;
-import io.spillway.tier.target.Compression;
+import io.spillway.tier.targets.Compression;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -24,8 +24,8 @@ import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.TestKeys;
 import io.spillway.tier.node.TestNode;
-import io.spillway.tier.target.Compression;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Compression;
+import io.spillway.tier.targets.Target;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

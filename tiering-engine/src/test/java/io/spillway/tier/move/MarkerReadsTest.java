@@ -8,8 +8,8 @@ import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.node.FolderTarget;
-import io.spillway.tier.target.Compression;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Compression;
+import io.spillway.tier.targets.Target;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -8,7 +8,7 @@ import io.spillway.cloud.api.CloudStore;
 import io.spillway.cloud.api.CloudStore.PutCondition;
 import io.spillway.cloud.api.TargetCapabilities.Versions;
 import io.spillway.cloud.api.memory.InMemoryCloudStore;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /** A bucket in memory that keeps versions, where objects stand under their own names. It outlives its node. */
 public final class NativeTarget implements TestTarget {

@@ -83,9 +83,9 @@ import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import io.spillway.tier.run.Expirer;
 import io.spillway.tier.run.LocalPool;
 import io.spillway.tier.run.PolicyVersions;
-import io.spillway.tier.target.Compression;
-import io.spillway.tier.target.Target;
-import io.spillway.tier.target.Targets;
+import io.spillway.tier.targets.Compression;
+import io.spillway.tier.targets.Target;
+import io.spillway.tier.targets.Targets;
 
 /**
  * A node with one volume, its directory, its store and a tiering engine that works when it is told to. What it keeps is

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 import io.spillway.cloud.api.CloudStore;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Target;
 
 /**
  * The target of a node. Has a constructor without parameters and keeps in the node's folder what it needs to know, so

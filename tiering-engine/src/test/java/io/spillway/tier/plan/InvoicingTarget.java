@@ -26,7 +26,7 @@ import io.spillway.cloud.api.memory.InMemoryCloudStore;
 import io.spillway.policy.forecast.Traffic;
 import io.spillway.tier.node.TestClock;
 import io.spillway.tier.pack.PackName;
-import io.spillway.tier.target.BilledCalls;
+import io.spillway.tier.targets.BilledCalls;
 
 /** A bucket in memory that writes its invoice, at the list prices of S3 in us-east-1. Its egress is within the free allowance. */
 final class InvoicingTarget extends ForwardingCloudStore {

@@ -22,8 +22,8 @@ import io.spillway.cluster.directory.ContainerCommand.Graces;
 import io.spillway.cluster.directory.rebuild.DirectoryRebuilder;
 import io.spillway.tier.node.TestKeys;
 import io.spillway.tier.node.TestNode;
-import io.spillway.tier.target.Compression;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Compression;
+import io.spillway.tier.targets.Target;
 
 /** The folder of a node of which only the target is left. */
 final class LostNode {

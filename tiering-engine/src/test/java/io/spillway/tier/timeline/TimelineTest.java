@@ -37,7 +37,7 @@ import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.tier.alarm.Alarm;
 import io.spillway.tier.backup.BackupKeys;
 import io.spillway.tier.backup.BackupName;
-import io.spillway.tier.target.TargetWatch;
+import io.spillway.tier.targets.TargetWatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

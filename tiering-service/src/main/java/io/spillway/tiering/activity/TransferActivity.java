@@ -20,7 +20,7 @@ import io.spillway.line.meter.TransferId;
 import io.spillway.line.meter.TransferMeters;
 import io.spillway.tier.schedule.MoveMeters;
 import io.spillway.tiering.TierException;
-import io.spillway.tiering.target.admin.Evacuations;
+import io.spillway.tiering.targets.admin.Evacuations;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -18,7 +18,7 @@ import io.spillway.tier.alarm.AlarmNotice;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.status.ServiceAlarms;
 import io.spillway.tiering.status.TierStatistics;
-import io.spillway.tiering.target.admin.TargetAdministration;
+import io.spillway.tiering.targets.admin.TargetAdministration;
 
 /** The one list of alarms that the status shows and alerts send. */
 public record ActiveAlarms(TieringEngine engine, TargetAdministration targets, AccountKeys keys, Clock clock) {

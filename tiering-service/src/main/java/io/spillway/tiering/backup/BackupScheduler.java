@@ -29,7 +29,7 @@ import io.spillway.line.pace.Ticker;
 import io.spillway.tier.backup.BackupReport;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.TierException;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.TargetRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

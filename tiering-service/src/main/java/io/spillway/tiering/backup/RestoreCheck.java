@@ -17,7 +17,7 @@ import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.keys.AccountKeys;
 import io.spillway.tier.engine.TieringEngine;
-import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.targets.OpenTargets;
 
 /**
  * Establishes that a target holds all that a restore with the current recovery key needs. It follows a full backup, which has verified

@@ -33,7 +33,7 @@ import io.spillway.tiering.policy.BackgroundScans;
 import io.spillway.tiering.policy.BackgroundScans.State;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.RunConditions;
-import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.targets.OpenTargets;
 
 /** Estimates the cost of proposed and active policies over the current objects. */
 public final class CostEstimates implements AutoCloseable {

@@ -33,7 +33,7 @@ import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.keys.AccountKeys;
 import io.spillway.tier.backup.ClusterFolders;
 import io.spillway.tier.encryption.EncryptionKeys;
-import io.spillway.tier.target.OwnershipCheck;
+import io.spillway.tier.targets.OwnershipCheck;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -44,9 +44,9 @@ import io.spillway.tier.alarm.AlarmBook;
 import io.spillway.tier.run.PolicyVersions;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.price.PriceCatalog;
-import io.spillway.tiering.target.EvacuationSetting;
-import io.spillway.tiering.target.OpenTargets;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.EvacuationSetting;
+import io.spillway.tiering.targets.OpenTargets;
+import io.spillway.tiering.targets.TargetRequest;
 
 /** The policies of the namespace, compiled. */
 public final class PolicyRegistry implements PolicyVersions {

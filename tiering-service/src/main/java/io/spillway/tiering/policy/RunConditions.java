@@ -18,8 +18,8 @@ import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.price.BillRequest;
 import io.spillway.tiering.cost.price.PriceCatalog;
-import io.spillway.tiering.target.LineSpeeds;
-import io.spillway.tiering.target.OpenTargets;
+import io.spillway.tiering.targets.LineSpeeds;
+import io.spillway.tiering.targets.OpenTargets;
 
 /** Gathers the state of this appliance that plans and estimates start from. */
 public record RunConditions(TieringEngine engine, PriceCatalog prices, Supplier<Map<String, TargetUsage>> stored,

@@ -38,8 +38,8 @@ import io.spillway.tier.recall.RecallJob.Amount;
 import io.spillway.tier.recall.RecallJobs;
 import io.spillway.tier.recall.RecallRequests.Answer;
 import io.spillway.tiering.cost.price.PriceCatalog;
-import io.spillway.tiering.target.LineSpeeds;
-import io.spillway.tiering.target.TargetRateLimit;
+import io.spillway.tiering.targets.LineSpeeds;
+import io.spillway.tiering.targets.TargetRateLimit;
 import org.jspecify.annotations.Nullable;
 
 /** Recalls objects from targets on a user's request. */

@@ -29,7 +29,7 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.keys.MasterKey;
 import io.spillway.keys.MasterKeySource;
 import io.spillway.keys.RecoveryKey;
-import io.spillway.tier.target.OwnershipCheck;
+import io.spillway.tier.targets.OwnershipCheck;
 import io.spillway.tiering.keys.RecoveredKeys.MissingKeyPolicy;
 import io.spillway.tiering.keys.TargetKeys.Encryption;
 import org.junit.jupiter.api.BeforeEach;

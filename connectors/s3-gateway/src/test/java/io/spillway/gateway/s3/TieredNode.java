@@ -65,8 +65,8 @@ import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.read.CloudRemoteChunks;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
-import io.spillway.tier.target.Compression;
-import io.spillway.tier.target.Target;
+import io.spillway.tier.targets.Compression;
+import io.spillway.tier.targets.Target;
 
 /**
  * A node with one volume and a folder as its target, and the steps by which an engine moves an object there, done at

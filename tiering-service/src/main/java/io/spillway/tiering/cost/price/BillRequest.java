@@ -25,10 +25,10 @@ import io.spillway.policy.price.PriceNotice;
 import io.spillway.policy.price.Tariff;
 import io.spillway.policy.yaml.Problem;
 import io.spillway.tier.engine.EngineSettings;
-import io.spillway.tier.target.Target.PackSize;
+import io.spillway.tier.targets.Target.PackSize;
 import io.spillway.tiering.TierException;
-import io.spillway.tiering.target.LineSpeeds;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.LineSpeeds;
+import io.spillway.tiering.targets.TargetRequest;
 
 /**
  * The assumptions of a cost estimate.

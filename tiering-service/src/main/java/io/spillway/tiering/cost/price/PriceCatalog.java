@@ -20,11 +20,11 @@ import io.spillway.policy.price.PairPrices;
 import io.spillway.policy.price.TariffId;
 import io.spillway.policy.price.PriceBooks;
 import io.spillway.policy.price.Tariff;
-import io.spillway.tier.target.Target.Layout;
+import io.spillway.tier.targets.Target.Layout;
 import io.spillway.tiering.TierException;
-import io.spillway.tiering.target.OpenTargets;
-import io.spillway.tiering.target.TargetProviders;
-import io.spillway.tiering.target.TargetRequest;
+import io.spillway.tiering.targets.OpenTargets;
+import io.spillway.tiering.targets.TargetProviders;
+import io.spillway.tiering.targets.TargetRequest;
 import org.jspecify.annotations.Nullable;
 
 /** The prices known to this node: list prices, contract prices, entered prices and the cost of local disks. */

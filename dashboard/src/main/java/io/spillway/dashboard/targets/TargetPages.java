@@ -1,0 +1,175 @@
+package io.spillway.dashboard.targets;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import gg.jte.generated.precompiled.part.JtenoteGenerated;
+import gg.jte.generated.precompiled.targets.JtebranchesGenerated;
+import gg.jte.generated.precompiled.targets.JteprobeGenerated;
+import gg.jte.generated.precompiled.targets.JteretentionGapsGenerated;
+import gg.jte.generated.precompiled.targets.JtetargetsGenerated;
+import io.micronaut.http.HttpRequest;
+import io.micronaut.http.HttpResponse;
+import io.micronaut.http.MediaType;
+import io.micronaut.http.annotation.Consumes;
+import io.micronaut.http.annotation.Controller;
+import io.micronaut.http.annotation.Get;
+import io.micronaut.http.annotation.PathVariable;
+import io.micronaut.http.annotation.Post;
+import io.micronaut.http.annotation.Produces;
+import io.micronaut.scheduling.TaskExecutors;
+import io.micronaut.scheduling.annotation.ExecuteOn;
+import io.spillway.admin.AdminClient.RefusedException;
+import io.spillway.admin.AdminClient.UnreachableException;
+import io.spillway.admin.BranchAnswer;
+import io.spillway.admin.ProbeAnswer;
+import io.spillway.admin.RetentionGapAnswer;
+import io.spillway.admin.StatusAnswer;
+import io.spillway.admin.TargetAnswer;
+import io.spillway.admin.call.ClusterCalls;
+import io.spillway.admin.call.TargetCalls;
+import io.spillway.dashboard.PageAccess;
+import io.spillway.dashboard.Places;
+import io.spillway.dashboard.Visit;
+import io.spillway.dashboard.Words;
+
+/** Serves the page that lists, probes and maintains targets. */
+@Controller("/targets")
+@ExecuteOn(TaskExecutors.BLOCKING)
+@Produces(Visit.HTML)
+@Consumes(MediaType.APPLICATION_FORM_URLENCODED)
+public class TargetPages {
+    /** A probe of a healthy target ends almost at once; one that hangs takes half a minute. */
+    private static final long PROBE_POLL_MILLIS = 100;
+
+    @Get
+    HttpResponse<String> targets(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        StatusAnswer status = visit.call(ClusterCalls.status());
+        List<Row> rows = new ArrayList<>();
+        for (TargetAnswer target : visit.call(TargetCalls.list())) {
+            status.targets().stream().filter(holds -> holds.target().equals(target.name()))
+                    .forEach(holds -> rows.add(new Row(target, holds,
+                            status.alarms().stream().filter(
+                                    alarm -> alarm.subject().matches("(.* )?target " + Pattern.quote(target.name())))
+                                    .toList())));
+        }
+        Targets targets = new Targets(rows, new Places(rows.stream().map(row -> row.target().name()).toList()));
+        return Visit.show(out -> JtetargetsGenerated.render(out, null, visit, targets));
+    }
+
+    @Post("/{name}/probe")
+    HttpResponse<String> probe(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException, InterruptedException {
+        return probe(PageAccess.visit(request), Map.of("name", name));
+    }
+
+    @Post("/{name}/full-probe")
+    HttpResponse<String> probeInFull(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException, InterruptedException {
+        return probe(PageAccess.visit(request), Map.of("name", name, "full", true));
+    }
+
+    @Post("/{name}/line-probe")
+    HttpResponse<String> measureLine(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException, InterruptedException {
+        return probe(PageAccess.visit(request), Map.of("name", name, "line", true));
+    }
+
+    private static HttpResponse<String> probe(Visit visit, Map<String, Object> asked)
+            throws UnreachableException, RefusedException, InterruptedException {
+        ProbeAnswer probe = visit.call(TargetCalls.startProbe(asked));
+        while (!probe.over()) {
+            TimeUnit.MILLISECONDS.sleep(PROBE_POLL_MILLIS);
+            probe = visit.call(TargetCalls.probe(probe.id()));
+        }
+        ProbeAnswer ended = probe;
+        return Visit.show(out -> JteprobeGenerated.render(out, null, ended));
+    }
+
+    /** Serves the retention gaps as a separate fragment, because they may have to wait for targets. */
+    @Get("/retention-gaps")
+    HttpResponse<String> retentionGaps(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        List<RetentionGapAnswer> gaps = List
+                .of(PageAccess.visit(request).call(TargetCalls.retentionGaps()));
+        return Visit.show(out -> JteretentionGapsGenerated.render(out, null, gaps));
+    }
+
+    @Post("/{name}/remove")
+    HttpResponse<String> remove(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(TargetCalls.remove(name, /* lost= */ false));
+        return Visit.reloadPage();
+    }
+
+    @Post("/{name}/take-over")
+    HttpResponse<String> takeOver(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        String warnings = PageAccess.visit(request).call(TargetCalls.takeOver(name)).details().stream()
+                .filter(line -> line.startsWith("warning: ")).map(line -> " " + Words.sentence(line) + ".")
+                .collect(Collectors.joining());
+        return Visit.show(out -> JtenoteGenerated.render(out, null,
+                "This appliance owns the target, and a backup has begun." + warnings, "/work", "Show progress"));
+    }
+
+    @Post("/detach")
+    HttpResponse<String> detach(HttpRequest<?> request) throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(TargetCalls.detach());
+        return Visit.reloadPage();
+    }
+
+    @Get("/{name}/branches")
+    HttpResponse<String> branches(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        Visit visit = PageAccess.visit(request);
+        List<BranchAnswer> branches = List.of(visit.call(TargetCalls.branches(name)));
+        return Visit.show(out -> JtebranchesGenerated.render(out, null, visit, name, branches));
+    }
+
+    @Post("/{name}/branches/{branch}/delete")
+    HttpResponse<String> deleteBranch(HttpRequest<?> request, @PathVariable String name, @PathVariable String branch)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(TargetCalls.deleteBranch(name, branch));
+        return branches(request, name);
+    }
+
+    @Post("/{name}/backup")
+    HttpResponse<String> backUp(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(TargetCalls.startBackup(name));
+        return Visit
+                .show(out -> JtenoteGenerated.render(out, null, "The backup has begun.", "/work", "Show progress"));
+    }
+
+    @Post("/{name}/audit")
+    HttpResponse<String> audit(HttpRequest<?> request, @PathVariable String name)
+            throws UnreachableException, RefusedException {
+        PageAccess.visit(request).execute(TargetCalls.startAudit(name));
+        return Visit.show(out -> JtenoteGenerated.render(out, null,
+                "The audit has begun. Any problem raises an alarm.", "/", "See the alarms"));
+    }
+
+    /** A target, and what it holds. */
+    public record Row(TargetAnswer target, StatusAnswer.Target holds, List<StatusAnswer.Warning> alarms) {
+        /** Returns whether another copy of this appliance uses the target. */
+        public boolean isContested() {
+            return alarms.stream().anyMatch(alarm -> alarm.subject().matches("(timeline of|second writer in) .*"));
+        }
+
+        public boolean isInService() {
+            return target.state().equals("in service") || target.state().equals("read only")
+                    || target.state().startsWith("being emptied");
+        }
+    }
+
+    public record Targets(List<Row> rows, Places places) {
+
+        public boolean anyEncrypted() {
+            return rows.stream().anyMatch(row -> row.target().encryption().equals("on"));
+        }
+    }
+}

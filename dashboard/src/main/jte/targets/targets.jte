@@ -1,0 +1,78 @@
+@import io.spillway.admin.LineAnswer
+@import io.spillway.dashboard.targets.TargetPages.Targets
+@import io.spillway.dashboard.Visit
+@import io.spillway.dashboard.Words
+@param Visit visit
+@param Targets targets
+@template.layout(visit = visit, title = "Targets", command = "spillway target list", content = @`
+<div class="title"><h1>Targets</h1>@if(!targets.rows().isEmpty())<div class="deeds"><button data-prices>Prices</button>@if(targets.anyEncrypted())<a class="button" href="/targets/recovery-key">Recovery key</a>@endif<a class="button main" href="/targets/new">Add target</a></div>@endif</div>
+@if(targets.rows().isEmpty())
+<section class="empty">@template.part.icon(name = "cloud")
+<h2>No targets yet</h2>
+<p>A target is a bucket in a cloud, or a folder. Policies move cold objects there, and metadata is backed up there daily.</p>
+<a class="button main" href="/targets/new">Add target</a>
+</section>
+@else
+<div hx-get="/targets/retention-gaps" hx-trigger="load" aria-live="polite"></div>
+@for(var row : targets.rows())
+!{var name = row.target().name(); var holds = row.holds(); var hasKeys = !row.target().type().equals("directory") && visit.may("operator");}
+<section class="target">
+<div class="title"><h2>@template.part.swatch(places = targets.places(), target = name) ${name} <span class="badge ${row.isInService() ? "good" : "bad"}">${row.isInService() ? Words.sentence(row.target().state()) : "Needs attention"}</span></h2><p class="key">${row.target().where()}</p></div>
+@template.part.alarms(alarms = row.alarms())
+@if(row.isContested())
+<div class="deeds">
+<form hx-post="/targets/${name}/take-over" hx-target="next .answer" hx-disabled-elt="find button" hx-confirm="Continue with this copy? The other copy can then no longer write to ${name}, and what it has written stays unknown here. What was deleted here is deleted from the target, even if that copy needs it.">@template.part.deed(visit = visit, needs = "operator", label = "Take over", look = "danger")</form>
+<form hx-post="/targets/detach" hx-target="next .answer" hx-confirm="Leave all targets to the other copy? Tiered objects stay readable here only while that copy keeps them.">@template.part.deed(visit = visit, needs = "operator", label = "Become a separate appliance")</form>
+</div>
+<div class="answer" aria-live="polite"></div>
+@endif
+        @if(!row.isInService() && !holds.state().equals("alarm"))
+<p class="notice bad">Target ${name} ${Words.timed(row.target().state())}. It has the only copy of ${Words.size(holds.bytesOnlyThere())}.</p>
+@endif
+<dl class="stats">
+<div><dt>Stored</dt><dd>${Words.size(holds.bytes())}</dd><dd class="muted">${Words.count(holds.objects(), "object version")}</dd></div>
+<div><dt>Moved today</dt><dd>${Words.size(holds.bytesToday())}</dd><dd class="muted">${Words.count(holds.movedToday(), "move")}@if(holds.waiting() > 0), <a href="/work">${Words.count(holds.waiting())} queued</a>@endif</dd></div>
+<div><dt>Last backup</dt><dd>@template.part.time(at = holds.lastBackup())</dd><dd class="muted">next: @template.part.time(at = holds.nextBackup())</dd></div>
+<div><dt>Restore check passed</dt><dd>@template.part.time(at = holds.lastRestoreCheck())</dd></div>
+<div><dt>Requests since startup</dt><dd>${Words.count(row.target().calls())}</dd><dd class="muted">${Words.count(row.target().failedCalls())} failed</dd></div>
+</dl>
+<details class="target-details"><summary>Details</summary>
+<dl class="facts">
+@if(holds.deadBytes() > 0)<div><dt>Garbage</dt><dd>${Words.size(holds.deadBytes())}, billed until it is collected</dd></div>@endif
+@if(!row.target().details().isEmpty())<div><dt>Connection</dt><dd>${String.join("; ", row.target().details())}</dd></div>@endif
+<div><dt>Line</dt><dd>${row.target().line() == null ? "not measured" : row.target().line().toString()}</dd></div>
+<div><dt>Storage class</dt><dd>${row.target().storageClass()}</dd></div>
+@if(row.target().layout().equals("native"))<div><dt>Objects</dt><dd>each under its own name</dd></div>@elseif(row.target().packObjects() > 1)<div><dt>Packs</dt><dd>up to ${Words.size(row.target().packBytes())} and ${Words.count(row.target().packObjects(), "object")}</dd></div>@endif
+<div><dt>Owner</dt><dd>${row.target().owner()}</dd></div>
+<div><dt>Encryption</dt><dd>${row.target().encryption()}</dd></div>
+<div><dt>Compression</dt><dd>${row.target().compression()}@if(row.target().compressedBytes() < row.target().originalBytes()): ${Words.size(row.target().originalBytes())} compressed to ${Words.size(row.target().compressedBytes())} since the node started@endif</dd></div>
+<div><dt>Open to lifecycle rules of</dt><dd>${row.target().accounts().isEmpty() ? "no account" : row.target().accounts().contains("*") ? "all accounts" : "account " + String.join(", ", row.target().accounts())}</dd></div>
+@if(row.target().pace() != null)<div><dt>Rate limit</dt><dd>${row.target().pace()}</dd></div>@endif
+</dl>
+</details>
+<div class="deeds">
+<form hx-post="/targets/${name}/probe" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Probe")</form>
+<form hx-post="/targets/${name}/full-probe" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Full probe")</form>
+<form hx-post="/targets/${name}/line-probe" hx-target="next .answer" hx-disabled-elt="find button" hx-confirm="Measure the line to ${name}? ${LineAnswer.COST}">@template.part.deed(visit = visit, needs = "operator", label = "Measure the line")</form>
+<form hx-post="/targets/${name}/backup" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Back up metadata")</form>
+<button hx-get="/targets/${name}/branches" hx-target="next .answer">Backup branches</button>
+<form hx-post="/targets/${name}/audit" hx-target="next .answer" hx-disabled-elt="find button">@template.part.deed(visit = visit, needs = "operator", label = "Audit")</form>
+<form hx-post="/targets/${name}/remove" hx-target="next .answer" hx-confirm="Remove target ${name}? Metadata backups to it stop. This is refused while objects or policies use it.">@template.part.deed(visit = visit, needs = "operator", label = "Remove", look = "danger")</form>
+@if(hasKeys)<button data-dialog="credentials-${name}">Replace credentials</button>@endif
+</div>
+<div class="answer" aria-live="polite"></div>
+@if(hasKeys)
+<dialog id="credentials-${name}" aria-label="New credentials for ${name}">
+<h2>New credentials for ${name}</h2>
+<form class="fields" method="post" hx-post="/targets/${name}/credentials" hx-target="find .answer" hx-disabled-elt="find button">
+<p class="muted">If the target rejects them, the current credentials stay in use.</p>
+@template.targets.credentials(type = row.target().type())
+<div><div class="answer" aria-live="polite"></div><button class="main">Save credentials</button> <button type="reset" data-close>Cancel</button></div>
+</form>
+</dialog>
+@endif
+</section>
+@endfor
+@if(targets.rows().stream().anyMatch(row -> !row.target().type().equals("directory")))<div id="cache" hx-get="/cache" hx-trigger="load" aria-live="polite"></div>@endif
+@endif
+`)

@@ -1,5 +1,0 @@
-/** Operations on targets: add, probe, evacuate, remove, and rotate the keys that they hold. */
-@NullMarked
-package io.spillway.tiering.target.admin;
-
-import org.jspecify.annotations.NullMarked;

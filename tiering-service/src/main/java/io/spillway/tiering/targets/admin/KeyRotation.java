@@ -1,0 +1,174 @@
+package io.spillway.tiering.targets.admin;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+import io.spillway.cloud.api.CloudException;
+import io.spillway.cluster.api.format.FormatLevel;
+import io.spillway.cluster.api.name.AccountName;
+import io.spillway.cluster.api.name.ClusterId;
+import io.spillway.cluster.api.object.ObjectRef;
+import io.spillway.cluster.api.object.ObjectStoreException;
+import io.spillway.cluster.api.registry.TargetRecords;
+import io.spillway.cluster.api.registry.TargetRecords.TargetRecord;
+import io.spillway.keys.AccountKeys;
+import io.spillway.keys.MasterKeyRotation;
+import io.spillway.keys.RecoveryKey;
+import io.spillway.keys.RecoveryKey.RecoveryPublicKey;
+import io.spillway.tiering.TierException;
+import io.spillway.tiering.keys.TargetKeys;
+import io.spillway.tiering.targets.OpenTargets;
+
+/** Rotates and destroys encryption keys, including their wrapped copies in targets. */
+public final class KeyRotation {
+    private final AccountKeys keys;
+    private final OpenTargets open;
+    private final TargetRecords records;
+    private final MasterKeyRotation masterKey;
+    private final LockedObjects locked;
+    private final Supplier<FormatLevel> level;
+
+    /** Finds an object of an account of which a version is locked now. */
+    @FunctionalInterface
+    public interface LockedObjects {
+        Optional<ObjectRef> anyOf(AccountName account) throws ObjectStoreException;
+    }
+
+    public KeyRotation(AccountKeys keys, OpenTargets open, TargetRecords records, MasterKeyRotation masterKey,
+            LockedObjects locked, Supplier<FormatLevel> level) {
+        this.level = level;
+        this.locked = locked;
+        this.masterKey = masterKey;
+        this.keys = keys;
+        this.open = open;
+        this.records = records;
+    }
+
+    /**
+     * The result of a key change.
+     *
+     * @param problems a message for each target that was not updated, which its next backup completes
+     */
+    public record Changed<T>(T result, List<String> problems) {
+        public Changed {
+            problems = List.copyOf(problems);
+        }
+    }
+
+    @FunctionalInterface
+    private interface Change {
+        void applyTo(TargetKeys target) throws CloudException, IOException;
+    }
+
+    /**
+     * Makes another recovery key, and wraps every key for it in every target. The former one opens them too until somebody
+     * has confirmed the new one. No data is written again.
+     */
+    public synchronized Changed<RecoveryKey> rotateRecoveryKey() throws IOException {
+        RecoveryKey fresh = keys.rotateRecoveryKey();
+        return new Changed<>(fresh, applyToAllTargets(TargetKeys::syncAllKeys,
+                "target %s has no keys for the new recovery key yet: %s"));
+    }
+
+    /**
+     * Confirms the current recovery key, and retires former ones.
+     *
+     * @return empty if the given key is not the current one
+     */
+    public synchronized Optional<Changed<RecoveryPublicKey>> confirm(RecoveryPublicKey half) throws IOException {
+        return keys.confirmRecoveryKey(half)
+                ? Optional.of(new Changed<>(half, applyToAllTargets(KeyRotation::retireFormerKey,
+                        "target %s may still have keys for a former recovery key: %s")))
+                : Optional.empty();
+    }
+
+    private static void retireFormerKey(TargetKeys target) throws CloudException, IOException {
+        target.syncAllKeys();
+        for (ClusterId owner : target.formerOwnersWithout(Set.of())) {
+            if (target.needsAnotherRecoveryKey(owner)) {
+                throw new IOException(
+                        "keep that key, since nothing else opens the unreplicated buckets of the former owner "
+                                + owner);
+            }
+        }
+    }
+
+    /** Replaces the master key. The old one no longer decrypts anything on this appliance. */
+    public synchronized void rotateMasterKey() throws IOException, TierException {
+        if (!keys.damagedFiles().isEmpty()) {
+            throw new TierException("the master key was not renewed: the key files " + keys.damagedFiles()
+                    + " are damaged, and only the current master key opens good copies of them; put those back and restart first");
+        }
+        if (keys.master().configuredVaultKey().isPresent() && !level.get().isAtLeast(FormatLevel.V24)) {
+            throw new TierException(
+                    "older releases cannot read a master key that Vault wraps; first run: spillway cluster upgrade finish");
+        }
+        masterKey.run();
+    }
+
+    /**
+     * Destroys an account's key, here and in every target: what is encrypted with it can never be read again. Refused while a
+     * version of the account is locked, since nobody may destroy that.
+     */
+    public synchronized Changed<AccountName> shred(AccountName account)
+            throws IOException, TierException, ObjectStoreException {
+        Optional<ObjectRef> kept = locked.anyOf(account);
+        if (kept.isPresent()) {
+            throw new TierException("nothing was destroyed: account " + account + " has locked objects, such as "
+                    + kept.get().container() + "/" + kept.get().key()
+                    + ", which S3 object lock protects. Try again when the retention is over or the legal hold is"
+                    + " removed (spillway object explain shows them)");
+        }
+        if (!keys.damagedFiles().isEmpty()) {
+            throw new TierException(
+                    "nothing was destroyed: the key files " + keys.damagedFiles() + " are damaged, and one may"
+                            + " be of this account; put back good copies and restart first");
+        }
+        Set<String> before = keys.destroyedIds();
+        if (!keys.destroy(account)) {
+            List<String> doubts = applyToAllTargets(target -> requireNoOtherKeys(target.formerOwnersWithout(Set.of())),
+                    ". Target %s may have a key for it: %s");
+            throw new TierException("account " + account
+                    + " has no encryption key, so nothing was destroyed: it is misspelled (spillway account list), was"
+                    + " shredded before, or has nothing in an encrypted target" + String.join("", doubts));
+        }
+        Set<String> destroyed = keys.destroyedIds();
+        Set<String> ids = destroyed.stream().filter(id -> !before.contains(id)).collect(Collectors.toSet());
+        List<String> problems = applyToAllTargets(target -> {
+            List<ClusterId> others = target.formerOwnersWithout(ids);
+            for (String id : destroyed) {
+                target.remove(id);
+            }
+            requireNoOtherKeys(others);
+        }, "target %s may still have a copy of the key, which the recovery key opens: %s");
+        return new Changed<>(account, problems);
+    }
+
+    private static void requireNoOtherKeys(List<ClusterId> formerOwners) throws IOException {
+        if (!formerOwners.isEmpty()) {
+            throw new IOException("its former owner " + formerOwners.getFirst()
+                    + " has left keys that this site never had; if the account had"
+                    + " unreplicated buckets there, shred it at that site too");
+        }
+    }
+
+    private List<String> applyToAllTargets(Change change, String problem) {
+        List<String> problems = new ArrayList<>();
+        for (TargetRecord record : records.list()) {
+            try {
+                Optional<TargetKeys> target = open.keys(record.name());
+                if (target.isPresent()) {
+                    change.applyTo(target.get());
+                }
+            } catch (CloudException | IOException e) {
+                problems.add(problem.formatted(record.name(), e.getMessage()));
+            }
+        }
+        return problems;
+    }
+}
