@@ -15,7 +15,6 @@
     <dependency><groupId>io.spillway</groupId><artifactId>line</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster-api</artifactId></dependency>
     <dependency><groupId>io.spillway</groupId><artifactId>cluster</artifactId></dependency>
-    <dependency><groupId>io.spillway</groupId><artifactId>tiering-engine</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId></dependency>
     <!-- The JDK's client cannot be told which address to connect to. -->
     <dependency><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId></dependency>

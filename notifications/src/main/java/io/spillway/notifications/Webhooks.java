@@ -28,7 +28,7 @@ import io.spillway.cluster.registry.SealedWebhooks;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import io.spillway.notifications.WebhookClient.CheckingResolver;
 import io.spillway.notifications.WebhookDelivery.Timeouts;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 
 /** Manages the configured webhooks, their deliveries and their alarms. */
 public final class Webhooks implements AutoCloseable {

@@ -36,7 +36,7 @@ import io.spillway.cluster.registry.SealedSites.Site;
 import io.spillway.keys.RecoveryKey;
 import io.spillway.replication.SitePair;
 import io.spillway.replication.SitePairs;
-import io.spillway.tier.alarm.Alarm;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.targets.Compression;
 import io.spillway.tier.targets.Targets;

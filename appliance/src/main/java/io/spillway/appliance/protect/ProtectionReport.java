@@ -22,7 +22,7 @@ import io.spillway.cluster.api.object.ObjectStoreException;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.cluster.datadirectory.DataDirectory;
-import io.spillway.tier.alarm.Alarm;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.evidence.RecoveryClaims;
 import io.spillway.tier.protect.ProtectionAlarms;

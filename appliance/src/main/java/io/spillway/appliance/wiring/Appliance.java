@@ -45,7 +45,7 @@ import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
 import io.spillway.notifications.alert.Alerts;
 import io.spillway.statistics.Statistics;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.protect.RollbackJobs;
 import io.spillway.tiering.activity.TransferActivity;

@@ -22,7 +22,7 @@ import io.spillway.gateway.s3.report.DeliveryAlarms;
 import io.spillway.gateway.s3.report.InventoryScheduler;
 import io.spillway.gateway.s3.report.ReportDelivery;
 import io.spillway.membership.ClusterMembership;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import jakarta.inject.Singleton;
 
 /** Schedules the delivery of server access logs and inventory reports. */

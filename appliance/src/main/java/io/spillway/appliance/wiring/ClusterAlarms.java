@@ -19,8 +19,8 @@ import io.spillway.cluster.directory.topology.GroupMap;
 import io.spillway.cluster.registry.SyncRecord;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.alert.Alerts;
-import io.spillway.tier.alarm.Alarm;
-import io.spillway.tier.alarm.AlarmNotice;
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmNotice;
 import io.spillway.tiering.alarm.ActiveAlarms;
 import io.spillway.tiering.status.TierStatistics;
 

@@ -26,7 +26,7 @@ import io.spillway.functions.trigger.Dispatcher;
 import io.spillway.functions.trigger.FunctionTriggers;
 import io.spillway.functions.trigger.TriggerSite;
 import io.spillway.membership.ClusterMembership;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import jakarta.inject.Singleton;
 
 /** Assembles the triggers of functions, and their dispatch over the nodes. */

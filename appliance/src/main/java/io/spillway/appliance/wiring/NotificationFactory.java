@@ -16,7 +16,7 @@ import io.spillway.membership.ClusterMembership;
 import io.spillway.notifications.Webhooks;
 import io.spillway.notifications.alert.Alerts;
 import io.spillway.notifications.alert.ChannelStore;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.alarm.ActiveAlarms;
 import io.spillway.tiering.status.TierStatistics;

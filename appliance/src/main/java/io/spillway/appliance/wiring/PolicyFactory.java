@@ -18,7 +18,7 @@ import io.spillway.cluster.registry.StoredPolicies;
 import io.spillway.cluster.store.ScannerKeys;
 import io.spillway.membership.ClusterMembership;
 import io.spillway.membership.PendingReads;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.cost.CostEstimates;
 import io.spillway.tiering.cost.price.EnteredPrices;

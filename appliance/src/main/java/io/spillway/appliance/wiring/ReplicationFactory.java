@@ -37,7 +37,7 @@ import io.spillway.replication.site.BucketSelector;
 import io.spillway.replication.site.LocalSettings;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.statistics.UsageLedger;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.backup.BackupScheduler;

@@ -18,7 +18,7 @@ import io.spillway.cluster.tiered.ReadCache;
 import io.spillway.keys.AccountKeys;
 import io.spillway.line.pace.Ticker;
 import io.spillway.membership.ClusterMembership;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.timeline.Timelines;
 import io.spillway.tiering.policy.PolicyRegistry;

@@ -19,7 +19,7 @@ import io.spillway.cluster.directory.engine.DirectoryEngine;
 import io.spillway.gateway.swift.manifest.ManifestSegments;
 import io.spillway.keys.AccountKeys;
 import io.spillway.membership.ClusterMembership;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.engine.TieringPorts;
 import io.spillway.tier.engine.TieringTools;

@@ -17,7 +17,7 @@ import io.spillway.cluster.ClusterNode;
 import io.spillway.cluster.api.job.JobRunner;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.policy.fact.PoolUse;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tiering.policy.PolicyRegistry;
 import io.spillway.tiering.policy.PolicyScheduler;

@@ -26,7 +26,7 @@ record Module(String root, Set<String> known) {
             module("replication", "cluster.api", "cluster", "cloud.api"),
             module("membership", "keys", "cluster.api", "cluster"), module("format1", "cluster.api", "cluster"),
             module("tiering", "keys", "policy", "cloud.api", "cluster.api", "cluster", "tier"),
-            module("notifications", "policy", "cluster.api", "cluster", "tier"),
+            module("notifications", "policy", "cluster.api", "cluster"),
             module("identity", "keys", "policy", "cluster.api", "cluster"),
             module("functions", "policy", "cluster.api"),
             module("admin", "cluster.api"), module("dashboard", "admin", "policy", "cloud.api", "cluster.api"),

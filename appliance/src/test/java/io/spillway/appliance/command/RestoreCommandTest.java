@@ -18,7 +18,7 @@ import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.name.NodeId;
 import io.spillway.cluster.datadirectory.NodeIdentity;
-import io.spillway.tier.alarm.Alarm;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tiering.status.TierStatistics;
 import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.AfterEach;

@@ -13,7 +13,7 @@ import io.spillway.cluster.api.job.RecurringJobs;
 import io.spillway.cluster.api.name.NamespaceName;
 import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.line.pace.Throttle;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -19,7 +19,7 @@ import io.spillway.policy.check.PolicyChecker.KnownNames;
 import io.spillway.policy.evaluation.Evaluator;
 import io.spillway.policy.fact.Facts;
 import io.spillway.policy.language.TargetPrices;
-import io.spillway.tier.alarm.Alarm;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tiering.policy.BackgroundScans;
 import io.spillway.tiering.policy.PolicyPlans;
 import io.spillway.tiering.policy.PolicyScheduler;

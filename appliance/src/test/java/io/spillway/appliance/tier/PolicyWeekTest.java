@@ -26,7 +26,7 @@ import io.spillway.cluster.api.transition.TransitionState;
 import io.spillway.cluster.datadirectory.NodeIdentity;
 import io.spillway.policy.Policy;
 import io.spillway.policy.check.CheckResult;
-import io.spillway.tier.alarm.Alarm;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tiering.cost.promise.Promises;
 import io.spillway.tiering.targets.TargetRequest;
 import org.junit.jupiter.api.AfterEach;

@@ -89,7 +89,7 @@ import io.spillway.replication.SitePair;
 import io.spillway.replication.site.LocalSettings;
 import io.spillway.replication.site.SiteContext;
 import io.spillway.replication.status.ReplicationLag;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.protect.RollbackJobs;
 import io.spillway.tiering.activity.TransferActivity;

@@ -31,7 +31,7 @@ import io.spillway.functions.trigger.Dispatcher;
 import io.spillway.functions.trigger.FunctionTriggers;
 import io.spillway.functions.trigger.TriggerSite;
 import io.spillway.functions.trigger.Triggers;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.spillway.tier.alarm.AlarmNotice;
+import io.spillway.cluster.api.alarm.AlarmNotice;
 
 /** A message in plain text. Users choose the names in it, so none may become a header, markup or a mention. */
 record AlertMessage(String subject, String body) {

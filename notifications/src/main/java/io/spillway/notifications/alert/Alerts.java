@@ -18,7 +18,7 @@ import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.registry.SealedWebhooks.Webhook;
 import io.spillway.notifications.WebhookClient;
 import io.spillway.notifications.alert.DeliveryLog.Delivery;
-import io.spillway.tier.alarm.AlarmNotice;
+import io.spillway.cluster.api.alarm.AlarmNotice;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-import io.spillway.tier.alarm.AlarmNotice;
+import io.spillway.cluster.api.alarm.AlarmNotice;
 
 /** Groups alarms by cause, and delays their start and end so that flapping is one incident. */
 final class Causes {

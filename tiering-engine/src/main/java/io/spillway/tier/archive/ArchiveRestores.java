@@ -32,7 +32,7 @@ import io.spillway.cluster.api.registry.StateStore;
 import io.spillway.cluster.api.registry.TargetRecords;
 import io.spillway.cluster.api.state.TypedTable;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestore.Subject;
 import io.spillway.tier.pack.PackName;
 import io.spillway.tier.targets.Target;

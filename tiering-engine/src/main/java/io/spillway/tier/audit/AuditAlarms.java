@@ -8,7 +8,7 @@ import java.util.Optional;
 import io.spillway.cloud.api.CloudKey;
 import io.spillway.cluster.api.name.ClusterId;
 import io.spillway.cluster.api.transition.RemoteObjects.Cause;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.audit.AuditReport.Figure;
 import io.spillway.tier.audit.AuditReport.FaultSummary;
 import io.spillway.tier.backup.ClusterFolders;

@@ -15,7 +15,7 @@ import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.Metachunks;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.Transitions;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.backup.BackupCheck;
 import io.spillway.tier.journal.IntentJournal;

@@ -36,7 +36,7 @@ import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.line.pace.Backoff;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.TargetCircuitBreaker;
 import io.spillway.tier.targets.Targets;

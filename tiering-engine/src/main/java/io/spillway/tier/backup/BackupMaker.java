@@ -32,7 +32,7 @@ import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.NamespaceBackups;
 import io.spillway.cluster.api.transition.TransitionState.Epoch;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.backup.BackupLocks.FolderLock;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;

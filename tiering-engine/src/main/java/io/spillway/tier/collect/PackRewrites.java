@@ -18,7 +18,7 @@ import io.spillway.cluster.api.transition.GarbageNote.DeadBytes;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.policy.bill.MovePrice;
 import io.spillway.policy.price.Tariff;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.move.MovePipeline;
 import io.spillway.tier.targets.Target;

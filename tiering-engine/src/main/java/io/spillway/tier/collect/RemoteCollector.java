@@ -34,7 +34,7 @@ import io.spillway.cluster.api.transition.GarbageNote.LocalChunks;
 import io.spillway.cluster.api.transition.GarbageNote.RemoteAttempt;
 import io.spillway.cluster.api.transition.GarbageNote.RemoteBytes;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;

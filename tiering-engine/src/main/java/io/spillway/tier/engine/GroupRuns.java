@@ -14,7 +14,7 @@ import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.transition.Candidates.ContainerEntry;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.journal.IntentJournal;
 import io.spillway.tier.run.Expirer;
 import io.spillway.tier.run.ExpiryBrakeAlarms;

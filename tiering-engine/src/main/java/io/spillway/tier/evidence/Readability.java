@@ -33,7 +33,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 
 /**
  * Determines whether versions can be read. A version needs its encryption key, and either its chunks or its pack. A

@@ -25,7 +25,7 @@ import io.spillway.cluster.api.transition.TransitionState.Committed;
 import io.spillway.cluster.api.transition.TransitionState.Planned;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions.CompactedPack;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.pack.PackContentException;
 import io.spillway.tier.pack.PackIdentity;
 import io.spillway.tier.pack.PackLayout;

@@ -31,7 +31,7 @@ import io.spillway.cluster.api.transition.TransitionState.Fetching;
 import io.spillway.cluster.api.transition.TransitionState.Planned;
 import io.spillway.cluster.api.transition.Transitions;
 import io.spillway.cluster.api.transition.Transitions.Advance;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.journal.IntentJournal;

@@ -10,7 +10,7 @@ import io.spillway.cluster.api.transition.Candidates;
 import io.spillway.cluster.api.transition.ContainerBackups;
 import io.spillway.cluster.api.transition.LocalChunks;
 import io.spillway.cluster.api.transition.Transitions;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.evidence.Readability;
 import io.spillway.tier.journal.IntentJournal;

@@ -24,7 +24,7 @@ import io.spillway.cluster.api.transition.TransitionState.Evidence;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.cluster.api.transition.Transitions.Advance;
 import io.spillway.line.Lane;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.backup.Backup;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.fault.Failpoints;

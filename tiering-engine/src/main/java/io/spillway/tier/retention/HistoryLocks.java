@@ -21,7 +21,7 @@ import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.RemoteObjects.Held;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
 import io.spillway.policy.Protection;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.run.ProtectedBuckets;
 import io.spillway.tier.run.ProtectedBuckets.Bucket;

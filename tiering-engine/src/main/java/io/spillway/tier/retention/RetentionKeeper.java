@@ -30,7 +30,7 @@ import io.spillway.cluster.api.transition.ContainerBackups.Recorded;
 import io.spillway.cluster.api.transition.Intent;
 import io.spillway.cluster.api.transition.RemoteObjects;
 import io.spillway.cluster.api.transition.TransitionState.RemoteObject;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.backup.BackupMaker;
 import io.spillway.tier.targets.Target;
 import io.spillway.tier.targets.TargetCircuitBreaker;

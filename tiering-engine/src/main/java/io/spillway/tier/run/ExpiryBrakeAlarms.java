@@ -14,7 +14,7 @@ import io.spillway.cluster.api.transition.Expiry.Held;
 import io.spillway.policy.Policy;
 import io.spillway.policy.Policy.PolicyVersion;
 import io.spillway.policy.Rule.Action;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

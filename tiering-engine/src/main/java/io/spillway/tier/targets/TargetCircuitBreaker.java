@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import io.spillway.cloud.api.CloudException;
 import io.spillway.cloud.api.CloudStore;
 import io.spillway.line.pace.Backoff;
-import io.spillway.tier.alarm.Alarm;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmBook;
 
 /**
  * Pauses a failing target. It opens, with one alarm, after {@value #FAILURE_THRESHOLD} consecutive failures, or at once on a

@@ -39,7 +39,7 @@ import io.spillway.cluster.api.transition.Intent.Generation;
 import io.spillway.cluster.api.transition.Intent.IntentId;
 import io.spillway.cluster.api.transition.Metachunks;
 import io.spillway.cluster.api.transition.Transitions;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.pack.NativeName;
 import io.spillway.tier.pack.PackName;
 import org.slf4j.Logger;

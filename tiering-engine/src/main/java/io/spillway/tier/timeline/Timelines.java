@@ -27,7 +27,7 @@ import io.spillway.cluster.api.schedule.Peers;
 import io.spillway.cluster.api.state.RowCodec;
 import io.spillway.cluster.api.state.RowLayout;
 import io.spillway.line.pace.Ticker;
-import io.spillway.tier.alarm.Alarm;
+import io.spillway.cluster.api.alarm.Alarm;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

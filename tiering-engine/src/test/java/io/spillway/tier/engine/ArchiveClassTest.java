@@ -23,7 +23,7 @@ import io.spillway.cluster.directory.FileCommand;
 import io.spillway.cluster.store.ClusterObjectStore;
 import io.spillway.cluster.store.LocalNode;
 import io.spillway.cluster.store.RestoreEvents;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.move.PackLimits;

@@ -20,7 +20,7 @@ import io.spillway.cloud.api.Listing.ListCursor;
 import io.spillway.cluster.api.location.Location;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.tier.alarm.Alarm;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.TestKeys;
 import io.spillway.tier.node.TestNode;

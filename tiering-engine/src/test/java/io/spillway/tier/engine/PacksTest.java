@@ -27,7 +27,7 @@ import io.spillway.cluster.api.location.Location.RemoteCopy;
 import io.spillway.cluster.api.object.ObjectContent;
 import io.spillway.cluster.api.transition.GarbageNote;
 import io.spillway.cluster.api.transition.Transitions.SharedPack;
-import io.spillway.tier.alarm.Alarm;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.fault.Failpoints.Side;
 import io.spillway.tier.fault.Step;
 import io.spillway.tier.move.PackLimits;

@@ -6,7 +6,7 @@ import java.util.List;
 
 import io.spillway.cluster.api.name.ObjectKey;
 import io.spillway.cluster.api.object.ObjectStoreException;
-import io.spillway.tier.alarm.Alarm;
+import io.spillway.cluster.api.alarm.Alarm;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

@@ -27,7 +27,7 @@ import io.spillway.cluster.api.object.ObjectWriter.CopyRequest;
 import io.spillway.cluster.api.object.ObjectWriter.WriteCondition;
 import io.spillway.cluster.api.object.Tags;
 import io.spillway.policy.Policy.PolicyVersion;
-import io.spillway.tier.alarm.Alarm;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.node.TestNode;
 import io.spillway.tier.protect.Rollback;
 import io.spillway.tier.protect.RollbackJobs;

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 
 import io.spillway.cluster.api.name.ContainerName;
 import io.spillway.policy.Policy.PolicyVersion;
-import io.spillway.tier.alarm.Alarm;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.fault.Failpoints;
 import io.spillway.tier.move.PackLimits;
 import io.spillway.tier.node.FolderTarget;

@@ -40,7 +40,7 @@ import io.spillway.policy.check.PolicyChecker.LoadedPolicy;
 import io.spillway.policy.language.TargetPrices;
 import io.spillway.policy.scope.QualifiedName;
 import io.spillway.policy.scope.Scope;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.run.PolicyVersions;
 import io.spillway.tiering.TierException;
 import io.spillway.tiering.cost.price.PriceCatalog;

@@ -49,7 +49,7 @@ import io.spillway.policy.fact.Facts.Place;
 import io.spillway.policy.lifecycle.LifecyclePolicy;
 import io.spillway.policy.predicate.Predicate;
 import io.spillway.policy.price.Money;
-import io.spillway.tier.alarm.Alarm;
+import io.spillway.cluster.api.alarm.Alarm;
 import io.spillway.tier.engine.TieringEngine;
 import io.spillway.tier.plan.PolicyPlan;
 import io.spillway.tier.run.FolderFacts;

@@ -14,8 +14,8 @@ import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.cluster.api.view.ClusterView.NodeReport;
 import io.spillway.cluster.api.view.ClusterView.VolumeReport;
 import io.spillway.cluster.directory.topology.GroupPlanner;
-import io.spillway.tier.alarm.Alarm;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmBook;
 
 /** Raises alarms for unresponsive nodes, and for volumes that are unwritable or nearly full. */
 public final class ServiceAlarms implements AutoCloseable {

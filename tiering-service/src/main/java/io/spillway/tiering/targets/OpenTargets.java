@@ -43,7 +43,7 @@ import io.spillway.keys.AccountKeys;
 import io.spillway.line.Line;
 import io.spillway.policy.Budget;
 import io.spillway.policy.forecast.Traffic;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.read.ReadableTargets.ReadableTarget;
 import io.spillway.tier.targets.BilledCalls;
 import io.spillway.tier.targets.Compression;

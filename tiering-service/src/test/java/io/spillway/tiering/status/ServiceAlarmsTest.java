@@ -12,8 +12,8 @@ import io.spillway.cluster.api.name.VolumeId;
 import io.spillway.cluster.api.view.ClusterView.ClusterStatus;
 import io.spillway.cluster.api.view.ClusterView.NodeReport;
 import io.spillway.cluster.api.view.ClusterView.VolumeReport;
-import io.spillway.tier.alarm.Alarm;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.Alarm;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

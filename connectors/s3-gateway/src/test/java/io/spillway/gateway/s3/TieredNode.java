@@ -60,7 +60,7 @@ import io.spillway.cluster.chunk.VolumeOwner;
 import io.spillway.cluster.chunk.VolumeOwner.VolumeIdentity;
 import io.spillway.cluster.placement.StoragePolicies;
 import io.spillway.cluster.store.AccountAuthoriser;
-import io.spillway.tier.alarm.AlarmBook;
+import io.spillway.cluster.api.alarm.AlarmBook;
 import io.spillway.tier.archive.ArchiveRestores;
 import io.spillway.tier.encryption.EncryptionKeys;
 import io.spillway.tier.read.CloudRemoteChunks;

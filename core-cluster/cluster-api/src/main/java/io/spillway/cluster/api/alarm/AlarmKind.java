@@ -1,11 +1,11 @@
-package io.spillway.tier.alarm;
+package io.spillway.cluster.api.alarm;
 
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-import static io.spillway.tier.alarm.AlarmNotice.Severity.CRITICAL;
-import static io.spillway.tier.alarm.AlarmNotice.Severity.WARNING;
+import static io.spillway.cluster.api.alarm.AlarmNotice.Severity.CRITICAL;
+import static io.spillway.cluster.api.alarm.AlarmNotice.Severity.WARNING;
 
 /**
  * The catalogue of alarms. It goes by their subjects, which are stable: programs match them, and nodes of other releases send them.

@@ -1,4 +1,4 @@
-package io.spillway.tier.alarm;
+package io.spillway.cluster.api.alarm;
 
 import java.time.Instant;
 

@@ -3,6 +3,6 @@
  * data or targets.
  */
 @NullMarked
-package io.spillway.tier.alarm;
+package io.spillway.cluster.api.alarm;
 
 import org.jspecify.annotations.NullMarked;
