@@ -20,20 +20,16 @@
     <module>core-cluster</module>
     <module>policies</module>
     <module>connectors</module>
-    <module>tiering-engine</module>
+    <module>tiering-engine/engine</module>
     <module>replication</module>
-    <module>tiering-service</module>
-    <module>notifications</module>
-    <module>functions</module>
-    <module>identity</module>
-    <module>admin-api</module>
-    <module>cli</module>
-    <module>statistics</module>
+    <module>tiering-engine/service</module>
+    <module>appliance/cli</module>
+    <module>appliance/statistics</module>
     <module>dashboard</module>
     <module>appliance</module>
     <module>appliance/demo</module>
     <module>localstack-tests</module>
-    <module>bench</module>
+    <module>localstack-tests/bench</module>
   </modules>
 
   <properties>

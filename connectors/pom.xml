@@ -11,7 +11,6 @@
   <packaging>pom</packaging>
   <name>Spillway: connectors</name>
   <modules>
-    <module>line</module>
     <module>cloud-api</module>
     <module>cloud-directory</module>
     <module>cloud-s3</module>
@@ -22,5 +21,7 @@
     <module>swift-gateway</module>
     <module>transfer</module>
     <module>mount</module>
+    <module>notifications</module>
+    <module>admin-api</module>
   </modules>
 </project>

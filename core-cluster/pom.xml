@@ -21,5 +21,8 @@
     <module>cluster</module>
     <module>membership</module>
     <module>format1-migration</module>
+    <module>identity</module>
+    <module>functions</module>
+    <module>line</module>
   </modules>
 </project>

@@ -139,7 +139,7 @@ class ManualTest {
 
     private static List<Path> pages() throws IOException {
         try (Stream<Path> top = Files.list(ROOT); Stream<Path> docs = Files.walk(ROOT.resolve("docs"))) {
-            return Stream.concat(Stream.concat(top, docs), Stream.of(ROOT.resolve("bench/README.md")))
+            return Stream.concat(Stream.concat(top, docs), Stream.of(ROOT.resolve("localstack-tests/bench/README.md")))
                     .filter(file -> file.toString().endsWith(".md")).sorted().toList();
         }
     }
